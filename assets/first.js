@@ -44,9 +44,8 @@
   const narrow = matchMedia("(width < 560px), (width < 760px) and (height >= 520px)").matches;
   const other =
     (narrow && lab?.stage === "space-time") || [...query.keys()].some((key) => key.startsWith("set.") || ["stage", "compare"].includes(key));
-  // Some labs have other names or settings in a plain opening.
-  const plain =
-    lab?.plainUnless && !embedded && !present && chrome === "full" && ![...query.keys()].some((key) => lab.plainUnless.includes(key.split(".")[0]));
+  // Some labs have other names in a plain opening.
+  const plain = lab?.plainUnless && ![...query.keys()].some((key) => lab.plainUnless.includes(key.split(".")[0]));
   const correct = (value("variant") ?? "correct") === "correct";
 
   const root = document.documentElement;

@@ -53,7 +53,7 @@ impl AppState {
             self.opening_size.set_value(animation.map(|(_, size)| size));
             let playground = self.show(&run, opening.time_us.or(animation.map(|(time_us, _)| time_us)));
             playground.send(Event::SetSpeed(opening.speed));
-            playground.send(Event::ShowPicture(opening.picture.unwrap_or(run.entry.info.picture)));
+            playground.send(Event::ShowPicture(opening.picture.unwrap_or(run.entry.info.opening.picture)));
             if opening.log.is_some() {
                 playground.send(Event::ShowPicture(Picture::SpaceTime));
                 self.pending_log.set(opening.log.clone());
@@ -77,14 +77,12 @@ impl AppState {
     }
 
     /// Opens a fresh run of a lab at the lab's speed. It plays if the previous run was playing.
-    /// With `is_plain`, it gets the names and settings of a plain opening.
-    pub fn open_lab(self, lab: &str, is_plain: bool) {
+    pub fn open_lab(self, lab: &str) {
         let listed = match catalog::catalog().find(lab) {
             Ok(listed) => listed,
             Err(error) => return self.notices.report(error.to_string()),
         };
-        let prepare = move |run: Run| if is_plain { run.into_plain() } else { Ok(run) };
-        let open = move || match listed.entry().and_then(catalog::opening_run).and_then(prepare) {
+        let open = move || match listed.entry().and_then(catalog::opening_run).and_then(Run::into_plain) {
             Ok(run) => {
                 let was_playing = self.current_run().is_some_and(|playground| playground.playing.get_untracked());
                 let playground = self.switch_to(&run, None);
@@ -118,7 +116,7 @@ impl AppState {
             let (playground, history) =
                 (self.switch_to(run, Some(moment.at_us)), LensKind::Pane(&lab::definition::history_pane::HISTORY));
             playground.send(Event::SetSpeed(None));
-            if run.entry.info.lenses.contains(&history) {
+            if run.entry.info.capabilities.lenses.contains(&history) {
                 playground.send(Event::RequestLenses(vec![history, LensKind::Checks]));
             }
         };
@@ -157,11 +155,11 @@ impl AppState {
     fn play_recording(self, text: &str, shown: impl FnOnce() + 'static) {
         let open = move |run: &Run| {
             let end_us = run.end.as_ref().map_or(0, |end| end.time_us);
-            let speed = recording_speed(run.entry.info.speed, end_us);
+            let speed = recording_speed(run.entry.info.opening.speed, end_us);
             let lead_us = (LEAD_IN_S * speed * 1e6) as u64;
             let playground = self.switch_to(run, Some(end_us.saturating_sub(lead_us)));
             dom::mark_preset_settings(true);
-            playground.send(Event::SetSpeed((speed != run.entry.info.speed).then_some(speed)));
+            playground.send(Event::SetSpeed((speed != run.entry.info.opening.speed).then_some(speed)));
             playground.send(Event::StopAt(Some(end_us)));
             playground.send(Event::Play);
             shown();

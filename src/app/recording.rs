@@ -45,12 +45,12 @@ impl AppState {
         let info = run.entry.info;
         let playground = self.show(run, Some(0));
         playground.send(Event::SetSpeed(opening.speed));
-        playground.send(Event::ShowPicture(opening.picture.unwrap_or(info.picture)));
+        playground.send(Event::ShowPicture(opening.picture.unwrap_or(info.opening.picture)));
         match &opening.lenses {
             Some(lenses) => playground.send(Event::RequestNamedLenses(lenses.clone())),
             // On a phone, the panel would cover the stage.
             None if media::is_narrow() => {}
-            None => playground.send(Event::RequestLenses(info.opening_lenses.to_vec())),
+            None => playground.send(Event::RequestLenses(info.opening.lenses.to_vec())),
         }
         then(&opening);
         let plays = !opening.paused && !media::prefers_reduced_motion();

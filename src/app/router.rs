@@ -159,7 +159,7 @@ impl Router {
             self.follow_address(dom::scroll_to_top);
         } else if let Some(lab) = lab {
             // An embed leaves the browser history to its host.
-            self.app.open_lab(lab, false);
+            self.app.open_lab(lab);
         }
     }
 

@@ -64,7 +64,7 @@ pub async fn load(input: &str) -> Result<Request, Problems> {
     };
     let lab = tour.as_deref().and_then(|text| scenario::lab_of(catalog, text)).unwrap_or(options.lab);
     load_code(lab).await.map_err(|LoadError(problem)| Problems(problem))?;
-    if options.picture.unwrap_or(lab.entry()?.info.picture) == view::Picture::SpaceTime {
+    if options.picture.unwrap_or(lab.entry()?.info.opening.picture) == view::Picture::SpaceTime {
         load_diagrams().await.map_err(|LoadError(problem)| Problems(problem))?;
     }
     if tour.as_deref().is_some_and(scenario::is_scenario) {
@@ -95,7 +95,7 @@ pub fn answer(mut request: Request) -> Result<String, Problems> {
     let Request { fields, options, tour, .. } = &request;
     let info = still.run.entry.info;
     if let Some(unknown) = options.lenses.iter().flatten().find(|name| info.lens(name).is_none()) {
-        let known: Vec<_> = info.lenses.iter().map(|lens| lens.id()).collect();
+        let known: Vec<_> = info.capabilities.lenses.iter().map(|lens| lens.id()).collect();
         return Err(Problems(format!("lens: unknown lens {unknown}; expected one of {}", known.join(", "))));
     }
     still.time_us = fields["at_us"].as_u64().unwrap_or(still.time_us);
@@ -208,7 +208,7 @@ fn of_run(Request { fields, options, .. }: &mut Request) -> Result<Figure, Probl
     let time_us = if fields["opening"] == true || options.linked {
         start_us
     } else {
-        let watched_us = WATCHED_US * options.speed.unwrap_or(run.entry.info.speed);
+        let watched_us = WATCHED_US * options.speed.unwrap_or(run.entry.info.opening.speed);
         start_us.max(spec.last_command_us().unwrap_or(0)) + watched_us as u64
     };
     Ok(Figure { still: Still::of_run(run, time_us), steps: Vec::new(), start_us })

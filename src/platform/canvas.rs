@@ -19,8 +19,6 @@ pub struct Painter {
     colors: Map<&'static str, String>,
     /// Lays out the scenes of thumbnails.
     arranger: Arranger,
-    /// The part of the stage that a thumbnail shows.
-    crop: Option<Rect>,
     /// The SVG group that has the figures while a dragged node carries a part of the board. Most of the stage is then repainted in
     /// each frame, and without a GPU, compositing the canvas over it costs more than a few more elements.
     group: Option<Element>,
@@ -33,8 +31,7 @@ impl Painter {
     pub fn new(canvas: HtmlCanvasElement) -> Option<Self> {
         let context = canvas.get_context("2d").ok()??.dyn_into::<CanvasRenderingContext2d>().ok()?;
         let arranger = Arranger::default();
-        let mut painter =
-            Self { canvas, context, colors: Map::new(), arranger, crop: None, group: None, is_above_veil: false };
+        let mut painter = Self { canvas, context, colors: Map::new(), arranger, group: None, is_above_veil: false };
         painter.read_theme();
         painter.resize();
         Some(painter)
@@ -80,11 +77,11 @@ impl Painter {
         figures::paint(&self.context, &self.colors, &motion);
     }
 
-    /// Draws a thumbnail of a session's stage at `time_us`. Every frame is cropped like the first.
+    /// Draws a thumbnail of a session's stage at `time_us`.
     pub fn draw_thumbnail(&mut self, mut stage: Stage, time_us: f64) {
         thumbnail::remove_labels(&mut stage);
         let Some(layout) = self.arranger.arrange(&mut stage, thumbnail::viewport()) else { return };
-        let area = *self.crop.get_or_insert_with(|| thumbnail::focus(&stage, &layout));
+        let area = thumbnail::focus(&stage, &layout, &render::layout::reveal::Reveal::default());
         let (width, height) = (f64::from(self.canvas.width()), f64::from(self.canvas.height()));
         let (scale, Point { x, y }) = ((width / area.width).min(height / area.height), area.center());
         let context = &self.context;

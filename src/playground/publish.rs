@@ -42,7 +42,7 @@ impl Playground {
             fast_forward: Published::empty(),
             slowed: Published::empty(),
             hovered: Published::empty(),
-            picture: Published::new(run.entry.info.picture),
+            picture: Published::new(run.entry.info.opening.picture),
             zoom: Published::empty(),
             selected: Published::empty(),
             pointed: Published::empty(),

@@ -62,7 +62,7 @@ cargo xtask COMMAND
   remove-lab ID              take a system away again
   shots [LAB…]               take screenshots into shots/: of named states, or of these labs, embedded and presented too
   frames                     what a frame costs, beside a calibration loop in the same page
-  bench [PART…] [--json]     the table of docs/BENCHMARKS.md; parts: engine, peers, ledger, wasm, scrub, checker, transactions, memory, load, scripts, system
+  bench [PART…] [--json]     the table of docs/BENCHMARKS.md; parts: engine, peers, ledger, wasm, scrub, checker, transactions, memory, load, scripts, system, figures, logs
   help                       this text
 
 Environment:

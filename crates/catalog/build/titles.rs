@@ -20,7 +20,7 @@ pub fn of_lab(dir: &Path) -> Titles {
 
     match (lab, family) {
         (Some(lab), Some(family)) => Titles { lab, family },
-        _ => panic!("{}: no `LabInfo` with the lines `id`, `title` and `family`", dir.display()),
+        _ => panic!("{}: no `LabInfo` with the fields `id`, `title` and `family`", dir.display()),
     }
 }
 
@@ -38,5 +38,5 @@ fn find(path: &Path, read: &dyn Fn(&str) -> Option<&str>) -> Option<String> {
 }
 
 fn field<'a>(info: &'a str, name: &str) -> Option<&'a str> {
-    info.lines().find_map(|line| line.trim().strip_prefix(name)?.strip_prefix(": \"")?.strip_suffix("\","))
+    info.lines().find_map(|line| Some(line.split_once(&format!(" {name}: \""))?.1.split_once('"')?.0))
 }

@@ -49,7 +49,7 @@ pub struct StartupOptions {
     pub home: bool,
     /// The list to show in place of the home page, if any.
     pub page: Page,
-    /// Whether the lab gets the settings and names of its plain opening.
+    /// Whether the lab gets the names of its opening, and drags change latency.
     is_plain: bool,
     /// Whether a new run gets sites.
     has_sites: bool,
@@ -133,12 +133,8 @@ impl StartupOptions {
                 match variant.as_deref().map(|id| entry.info.variant(id)) {
                     Some(Ok(known)) => fresh.variant = known,
                     Some(Err(error)) => report(error),
-                    // An embed, or an address that describes a run, keeps the default variant.
-                    None if settings.is_empty()
-                        && *seed == DEFAULT_SEED
-                        && self.compare.is_none()
-                        && !self.embedded =>
-                    {
+                    // An address that describes a run keeps the default variant.
+                    None if settings.is_empty() && *seed == DEFAULT_SEED && self.compare.is_none() => {
                         fresh = crate::opening_run(entry)?;
                     }
                     None => fresh.settings = Run::of_opening(entry)?.settings,
@@ -284,7 +280,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
         request,
         home,
         page: read_page(value("page")),
-        is_plain: !is_linked && !is_tour && !embedded && !present && chrome == Chrome::Full && !is_authored(query),
+        is_plain: !is_linked && !is_tour && !is_authored(query),
         has_sites,
         names: if is_tour { Vec::new() } else { with_prefix(query, "name.") },
         lenses: value("lens").map(list),
@@ -502,8 +498,10 @@ mod tests {
     #[test]
     fn only_the_plain_address_of_own_node_opens_the_bug_hunt() {
         let run = |extra| open(&[("lab", "own-node"), extra], "").read_run().unwrap();
-        assert_eq!(run(("theme", "dark")).variant.id, "broadcast-template");
-        for extra in [("seed", "7"), ("embed", "1"), ("set.nodes", "5")] {
+        for extra in [("theme", "dark"), ("embed", "1")] {
+            assert_eq!(run(extra).variant.id, "broadcast-template");
+        }
+        for extra in [("seed", "7"), ("set.nodes", "5")] {
             assert_eq!(run(extra).variant.id, "correct", "{extra:?}");
         }
         assert_eq!(run(("seed", "7")).seed, 7);

@@ -100,7 +100,7 @@ impl Still {
     /// picture is cropped to its content.
     #[must_use]
     pub fn draw(&self, session: &Session, view: Option<Picture>, theme: Theme, size: picture::Size) -> String {
-        let view = view.unwrap_or(self.reveal.picture(self.run.entry.info.picture));
+        let view = view.unwrap_or(self.reveal.picture(self.run.entry.info.opening.picture));
         let time_us = session.time_us() as f64;
         let canvas = match size {
             Some(_) => picture::canvas(view, session, time_us, size),
@@ -109,10 +109,22 @@ impl Still {
         self.with_caption(&canvas.svg(theme, &picture::title(session, time_us)), session)
     }
 
+    /// Draws a story's still as the thumbnail on its lab's card. Of several panels, it is the last.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the story does not play.
+    pub fn thumbnail(tour: &Tour, plan: &Plan, theme: Theme) -> Result<String, InputError> {
+        let still = Self::of_story(tour, plan, None)?.pop().ok_or_else(|| InputError::new("step", "is missing"))?;
+        let mut session = still.play()?;
+        still.rewind_to_evidence(&mut session);
+        Ok(picture::thumbnail(&session, still.reveal.picture(still.run.entry.info.opening.picture), theme))
+    }
+
     /// A sentence for a scenario's author, if a diagram of this size leaves out part of the story. The default size is that of a file.
     #[must_use]
     pub fn warning(&self, session: &Session, view: Option<Picture>, size: picture::Size) -> Option<String> {
-        let is_diagram = view.unwrap_or(self.reveal.picture(self.run.entry.info.picture)) == Picture::SpaceTime;
+        let is_diagram = view.unwrap_or(self.reveal.picture(self.run.entry.info.opening.picture)) == Picture::SpaceTime;
         let omits_story =
             || diagram_sheet::whole_run(session, session.time_us() as f64, size.or(Some(SIZE))).omits_story;
         (is_diagram && self.base_step.is_some() && omits_story()).then(|| {

@@ -19,6 +19,7 @@ use sim::{Command, DiskMode, LinkChange, MessageAct, MessageId, NodeId, Stamped}
 /// A fault lasts either 1 to 30 ms or 30 ms to 1 s, with equal probability. Its intensity is drawn separately each
 /// time, from the range given below.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
 pub enum FaultKind {
     /// Crashes a node and later restarts it from its disk.
     Crash,

@@ -27,7 +27,7 @@ impl Subject {
     /// The ring view has no other name, because a pane is already called `ring`.
     #[must_use]
     pub fn all(lab: &'static LabInfo) -> Vec<(&'static str, Self)> {
-        let mut all = vec![("stage", Self::Stage(lab.picture))];
+        let mut all = vec![("stage", Self::Stage(lab.opening.picture))];
         all.extend([Picture::Network, Picture::SpaceTime].map(|picture| (picture.id(), Self::Stage(picture))));
         all.extend(lab.has_network().then_some(("sequence", Self::Sequence)));
         all.extend(lab.panes().map(|pane| (pane.id, Self::Pane(pane))));
@@ -125,7 +125,7 @@ pub fn trace<E: From<InputError>>(
 /// Returns the file that the lab itself writes in a format, as of `horizon_us`.
 fn lab_file(run: &Run, horizon_us: u64, format: &str) -> Result<String, InputError> {
     let info = run.entry.info;
-    if info.export.is_none_or(|export| export.format != format) {
+    if info.capabilities.export.is_none_or(|export| export.format != format) {
         return Err(InputError::new("format", format!("{} has no data to write as {format}", info.id)));
     }
     let mut session = run.open()?;

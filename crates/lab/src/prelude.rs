@@ -92,12 +92,15 @@
 //! static ENTRY: Entry = Entry::of::<NewsLab>(&LabInfo {
 //!     id: "news",
 //!     title: "Best-effort broadcast",
-//!     prompt: ("Announce the news.", "Then cut a link, and see who misses it."),
-//!     actions: &[action("Announce", || vec![cmd::request("n1", Op::Announce)])],
 //!     variants: &[correct("A peer sends the news once.")],
 //!     params: &[param(Config::NODES), LATENCY],
 //!     ops: &[op("announce", "Announce", "Sends the news to all peers.")],
 //!     metrics: &["delivered"],
+//!     guide: GuideInfo {
+//!         prompt: ("Announce the news.", "Then cut a link, and see who misses it."),
+//!         actions: &[action("Announce", || vec![cmd::request("n1", Op::Announce)])],
+//!         ..GuideInfo::DEFAULT
+//!     },
 //!     ..LabInfo::BASE
 //! });
 //!
@@ -204,6 +207,7 @@ pub use crate::definition::{
     Setup,
 };
 pub use crate::facts::{Effect, Explanation, Finding, REQUEST, Rank, UserMove, offer_repair};
+pub use crate::info::display_options::{DisplayOptions, display_option};
 pub use crate::info::hints::{Action, Hint, action, hint};
 pub use crate::info::pace::{LastSeen, Pace};
 pub use crate::info::predicate::Predicate;
@@ -211,7 +215,10 @@ pub use crate::info::purposes::{self, ANY, NewValue, Purpose};
 pub use crate::info::scenario::{
     Access, NumbersOf, Phrase, STARTING, ScenarioInfo, States, Store, Values, register, state_tags,
 };
-pub use crate::info::{ExportInfo, GivenInfo, LabInfo, Roles, Showcase, SiteInfo, VariantInfo, VariantKind};
+pub use crate::info::{
+    Capabilities, ExportInfo, GivenInfo, GuideInfo, LabInfo, ListingInfo, OpeningInfo, Roles, SiteInfo, VariantInfo,
+    VariantKind,
+};
 pub use crate::input::given::GivenField;
 pub use crate::input::names::{CITIES, Names};
 pub use crate::input::params::{self, DISTANCE, ParamInfo, Setting, choice, param, switch};

@@ -69,7 +69,7 @@ impl NodeMenu {
             NodeAction::CutOff | NodeAction::MoveOrRemove => !player.is_one_machine(),
             NodeAction::ChangeSide => player.display().picture == Picture::Network && stage.sides.count() > 0,
             NodeAction::Request => lab.ops.iter().any(|op| accepts(node, op)),
-            NodeAction::RingMembership | NodeAction::RingWeight => lab.picture == Picture::Ring && !node.small,
+            NodeAction::RingMembership | NodeAction::RingWeight => lab.opening.picture == Picture::Ring && !node.small,
             NodeAction::Waiting => run.session().is_by_hand(),
             NodeAction::Given => !run.session().given_texts(id).is_empty(),
             NodeAction::Replicas => component.is_some_and(|component| component.nodes.len() > 1),
@@ -144,6 +144,6 @@ impl NodeMenu {
 
 /// Whether a lab's guide invites a command or waits for it.
 fn guide_names(lab: &LabInfo, command: &'static str) -> bool {
-    lab.prompt_allows.contains(&command)
-        || lab.hints.iter().any(|hint| hint.when == Predicate::Given(command) || hint.allows.contains(&command))
+    lab.guide.prompt_allows.contains(&command)
+        || lab.guide.hints.iter().any(|hint| hint.when == Predicate::Given(command) || hint.allows.contains(&command))
 }

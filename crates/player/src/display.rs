@@ -64,13 +64,13 @@ pub struct Display {
 impl Display {
     pub(crate) fn new(lab: &LabInfo) -> Self {
         Self {
-            picture: lab.picture,
+            picture: lab.opening.picture,
             zoom: Zoom::default(),
             selected: None,
             pointed: None,
             highlight: Vec::new(),
             asks: Map::new(),
-            lenses: lab.opening_lenses.to_vec(),
+            lenses: lab.opening.lenses.to_vec(),
             requested_lenses: Vec::new(),
             has_lens_request: false,
         }
@@ -80,7 +80,7 @@ impl Display {
     pub(crate) fn on_run_replaced(&mut self, previous_lab: &LabInfo, lab: &LabInfo) {
         (self.selected, self.pointed, self.asks) = (None, None, Map::new());
         if previous_lab.id != lab.id {
-            self.picture = lab.picture;
+            self.picture = lab.opening.picture;
             self.open_default_lenses(lab);
         }
     }
@@ -101,7 +101,7 @@ impl Display {
 
     pub(crate) fn open_default_lenses(&mut self, lab: &LabInfo) {
         self.request_lenses(Vec::new());
-        self.lenses = lab.opening_lenses.to_vec();
+        self.lenses = lab.opening.lenses.to_vec();
     }
 
     pub(crate) fn request_lenses(&mut self, lenses: Vec<LensKind>) {
@@ -115,7 +115,7 @@ impl Display {
         if unknown.is_empty() {
             return Ok(());
         }
-        let known: Vec<_> = lab.lenses.iter().map(|kind| kind.id()).collect();
+        let known: Vec<_> = lab.capabilities.lenses.iter().map(|kind| kind.id()).collect();
         Err(InputError::new(
             "lens",
             format!("unknown lens {}; expected one of {}", unknown.join(", "), known.join(", ")),

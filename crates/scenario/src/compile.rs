@@ -128,7 +128,7 @@ fn missing_spares(story: &Story, line: &Line) -> &'static str {
 fn missing_request(story: &Story, line: &Line, cast: &Cast) -> String {
     let info = cast.info;
     let has_earlier_action = story.lines.iter().any(|it| it.number < line.number && it.action().is_some());
-    let elects_leader = info.roles.is_some_and(|roles| roles.holder == "leader");
+    let elects_leader = info.capabilities.roles.is_some_and(|roles| roles.holder == "leader");
     if story.setup.has_traffic || has_earlier_action || elects_leader {
         return String::new();
     }

@@ -156,7 +156,7 @@ fn claims(scope: &Scope) -> Vec<String> {
         scenario.claims.iter().chain(scenario.events).map(|(words, _)| first(words).to_owned()).collect();
     claims.extend(scenario.states.iter().map(|(words, _)| format!("X is {}", first(words))));
     if scope.is_role("leader")
-        && let Some(role) = scope.info.roles.map(|roles| roles.holder)
+        && let Some(role) = scope.info.capabilities.roles.map(|roles| roles.holder)
     {
         claims.extend([format!("X is {role}"), format!("new {role}")]);
     }

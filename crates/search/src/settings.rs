@@ -65,7 +65,7 @@ fn draw_run(base: &Run, random: &mut Stream) -> Run {
 
     // Sites decide the number of servers and clients, so they are drawn only if the run leaves both open.
     let is_free = |key| free_params(base).any(|param| param.key == key);
-    if let Some(info) = base.entry.info.sites
+    if let Some(info) = base.entry.info.capabilities.sites
         && base.sites().is_empty()
         && is_free(base.entry.info.scenario.size)
         && is_free("clients")

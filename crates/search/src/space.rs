@@ -75,14 +75,19 @@ impl Space {
     }
 }
 
-/// Returns the parameters that neither the user nor the variant has set.
+/// Returns the parameters of the simulation that neither the user nor the variant has set.
 pub(crate) fn free_params(base: &Run) -> impl Iterator<Item = &'static ParamInfo> {
     let overridden = |param: &ParamInfo| base.variant.overrides.iter().any(|(key, _)| *key == param.key);
-    let fixed =
-        base.entry.info.positions.filter(|_| base.settings.positions.is_some()).map_or(&[][..], |it| it.settings);
+    let fixed = base
+        .entry
+        .info
+        .capabilities
+        .positions
+        .filter(|_| base.settings.positions.is_some())
+        .map_or(&[][..], |it| it.settings);
     let is_free =
         move |param: &&ParamInfo| !base.settings.has(param) && !overridden(param) && !fixed.contains(&param.key);
-    base.entry.info.params.iter().filter(is_free)
+    base.entry.info.params.iter().filter(|param| !param.is_display_option).filter(is_free)
 }
 
 /// Returns `base` with the settings that its lab [wants in a search](lab::Entry::off_in_searches).

@@ -9,7 +9,7 @@ impl Run {
     #[must_use]
     pub fn alias_settings(&self, name: &str) -> Vec<(&'static ParamInfo, Setting)> {
         let info = self.entry.info;
-        let Some((_, settings)) = info.alias_settings.iter().find(|(alias, _)| *alias == name) else {
+        let Some((_, settings)) = info.listing.alias_settings.iter().find(|(alias, _)| *alias == name) else {
             return Vec::new();
         };
 

@@ -225,7 +225,7 @@ impl Catalog {
             })
         };
         let mut opening = lab::input::params::Settings::default();
-        for (key, value) in lab.opens_with {
+        for (key, value) in lab.opening.settings {
             opening.set(lab.params, key, value).expect("a lab opens with valid settings");
         }
         let op = |op: &OpInfo| json!({"id": op.id, "title": op.title, "summary": op.summary, "form": op.form()});
@@ -233,18 +233,18 @@ impl Catalog {
             "id": lab.id,
             "revision": lab.revision,
             "title": lab.title,
-            "aliases": lab.aliases,
-            "family": lab.family,
-            "summary": lab.summary,
+            "aliases": lab.listing.aliases,
+            "family": lab.listing.family,
+            "summary": lab.listing.summary,
             "opens_with": opening.to_json(lab.params),
             "variants": lab.variants.iter().map(variant).collect::<Vec<_>>(),
             "params": lab.params.iter().map(param).collect::<Vec<_>>(),
             "ops": lab.ops.iter().map(op).collect::<Vec<_>>(),
             "metrics": entry.metrics(),
-            "speed": lab.speed,
-            "lenses": lab.lenses.iter().map(|lens| lens.id()).collect::<Vec<_>>(),
+            "speed": lab.opening.speed,
+            "lenses": lab.capabilities.lenses.iter().map(|lens| lens.id()).collect::<Vec<_>>(),
             "tours": self.describe_tours(lab.id),
-            "export": lab.export.map(|it| json!({"format": it.format, "title": it.title, "file_name": it.file_name})),
+            "export": lab.capabilities.export.map(|it| json!({"format": it.format, "title": it.title, "file_name": it.file_name})),
         })
     }
 }

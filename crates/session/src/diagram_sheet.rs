@@ -2,7 +2,6 @@
 
 use std::sync::OnceLock;
 
-use render::Rect;
 use render::diagrams::sequence;
 use render::diagrams::space_time::panel::{Content, Panel};
 use render::diagrams::space_time::{
@@ -68,16 +67,6 @@ pub fn whole_run(session: &Session, time_us: f64, size: Option<(f64, f64)>) -> S
 #[must_use]
 pub fn on_stage(session: &Session, size: (f64, f64), picked: Option<[u32; 2]>) -> Sheet {
     (DiagramCode::get().space_time)(session, session.time_us() as f64, Some(size), picked, None)
-}
-
-/// Draws a conversation for a stage of this size, and returns the area above its panel too.
-pub(crate) fn with_plot_area(session: &Session, size: (f64, f64)) -> (Sheet, Rect) {
-    let stage = session.stage();
-    let conversation = stage.scene.as_ref().and_then(|scene| scene.conversation.as_ref());
-    let panel = conversation
-        .filter(|it| has_panel(it))
-        .and_then(|it| Panel::within(Size::new(size.0, size.1), stage.nodes.len(), it.clocks.len()));
-    (on_stage(session, size, None), Rect::new(0.0, 0.0, size.0, size.1 - panel.map_or(0.0, |it| it.bounds.height)))
 }
 
 /// Returns one sentence for each fault of a conversation on a stage of this size: missing essentials, and text that is

@@ -13,7 +13,12 @@ impl Run {
     /// The fields that a node can be given.
     #[must_use]
     pub fn given_fields(&self, node: NodeId) -> &'static [GivenField] {
-        self.entry.info.given.filter(|info| (info.is_for)(self.config(), node)).map_or(&[], |info| info.fields)
+        self.entry
+            .info
+            .capabilities
+            .given
+            .filter(|info| (info.is_for)(self.config(), node))
+            .map_or(&[], |info| info.fields)
     }
 
     /// Reads the given state from JSON, and checks it.
@@ -40,6 +45,6 @@ impl Run {
 
     fn given_info(&self) -> Result<&'static GivenInfo, InputError> {
         let lab = self.entry.info;
-        lab.given.ok_or_else(|| InputError::new("given", format!("{} takes no given state", lab.id)))
+        lab.capabilities.given.ok_or_else(|| InputError::new("given", format!("{} takes no given state", lab.id)))
     }
 }

@@ -31,7 +31,7 @@ impl Run {
     }
 
     fn is_identifiers(&self, key: &str) -> bool {
-        key == IDENTIFIERS_KEY && self.entry.info.identifiers.is_some()
+        key == IDENTIFIERS_KEY && self.entry.info.capabilities.identifiers.is_some()
     }
 
     /// Gives the run a node for each identifier, unless their number is set, and checks that the identifiers fit.
@@ -53,7 +53,9 @@ impl Run {
 
     /// Fails if an identifier is too large for the other settings.
     pub(crate) fn check_identifiers(&self) -> Result<(), InputError> {
-        let (Some(info), Some(&highest)) = (self.entry.info.identifiers, self.settings.identifiers.iter().max()) else {
+        let (Some(info), Some(&highest)) =
+            (self.entry.info.capabilities.identifiers, self.settings.identifiers.iter().max())
+        else {
             return Ok(());
         };
         self.check_size(info, &highest.to_string(), highest).map_err(identifiers::error)
@@ -65,7 +67,7 @@ impl Run {
     ///
     /// Returns a warning if the numbers do not fit. They then stay labels, and nothing changes.
     pub fn number_nodes(&mut self, names: &mut [&str]) -> Result<(), String> {
-        let Some(info) = self.entry.info.identifiers else { return Ok(()) };
+        let Some(info) = self.entry.info.capabilities.identifiers else { return Ok(()) };
         let numbers = self.numbers_in(info, names);
         let numbers = numbers.map_err(|why| format!("the numbers in the names are only labels, because {why}"))?;
 
@@ -83,7 +85,9 @@ impl Run {
     ///
     /// Returns a warning if the number does not fit. It then stays a label, and nothing changes.
     pub fn number_added_node(&mut self, node: NodeId, name: &str) -> Result<(), String> {
-        let (Some(info), Some(number)) = (self.entry.info.identifiers, number_in(name)) else { return Ok(()) };
+        let (Some(info), Some(number)) = (self.entry.info.capabilities.identifiers, number_in(name)) else {
+            return Ok(());
+        };
         let by_node = (info.numbering)(&self.settings).by_node;
         if by_node.get(node.index()) == Some(&number) {
             return Ok(());
@@ -136,7 +140,7 @@ impl Run {
     /// Sets the parameters that the identifiers rely on explicitly, so that neither a reader nor a random sweep changes them.
     fn fix_numbering_params(&mut self) {
         let info = self.entry.info;
-        let limit = info.identifiers.and_then(|identifiers| identifiers.limited_by);
+        let limit = info.capabilities.identifiers.and_then(|identifiers| identifiers.limited_by);
         for key in [info.scenario.size].into_iter().chain(limit) {
             if let Some(param) = self.param(key) {
                 self.settings.put(param, self.settings.get(self.variant.overrides, param));

@@ -32,7 +32,7 @@ const PANE_WIDTH: f64 = 480.0;
 /// between the last step and the next.
 #[must_use]
 pub fn stage(session: &Session, time_us: f64, theme: Theme) -> String {
-    of(session.reveal().picture(session.run_as_opened().entry.info.picture), session, time_us, theme, None)
+    of(session.reveal().picture(session.run_as_opened().entry.info.opening.picture), session, time_us, theme, None)
 }
 
 /// Like [`stage()`], but renders the given view.
@@ -112,26 +112,25 @@ fn at_opening_time(run: &Run, theme: Theme) -> Result<String, InputError> {
     session.seek(opening_us);
 
     let time_us = opening_us as f64;
-    let canvas = draw(run.entry.info.picture, &session, session.stage(), time_us, None, Caption::Hidden);
+    let canvas = draw(run.entry.info.opening.picture, &session, session.stage(), time_us, None, Caption::Hidden);
     Ok(canvas.svg(theme, &title(&session, time_us)))
 }
 
-/// Renders a lab's thumbnail, a still of its showcase run.
+/// Renders a session's present moment as a thumbnail: cropped, and without headlines or message labels.
 ///
 /// # Panics
 ///
 /// Panics if the lab has no scene, which a test rules out.
-pub fn card(entry: &'static Entry, theme: Theme) -> Result<String, InputError> {
-    let mut session = Run::of_showcase(entry)?.open()?;
-    session.seek(entry.info.showcase.still_us);
-    let time_us = entry.info.showcase.still_us as f64;
-    let (title, viewport) = (title(&session, time_us), thumbnail::viewport());
-    let ring = match entry.info.picture {
+#[must_use]
+pub fn thumbnail(session: &Session, view: Picture, theme: Theme) -> String {
+    let time_us = session.time_us() as f64;
+    let title = title(session, time_us);
+    let viewport = thumbnail::viewport();
+    let ring = match view {
         Picture::Network => None,
         Picture::Ring => session.ask(&ring::Query::default()),
         Picture::SpaceTime => {
-            let (sheet, lines) = crate::diagram_sheet::with_plot_area(&session, (viewport.width, viewport.height));
-            return Ok(thumbnail::crop(&sheet.svg(theme, &title), lines, 1.0));
+            return crate::diagram_sheet::on_stage(session, (viewport.width, viewport.height), None).svg(theme, &title);
         }
     };
     let mut stage = session.stage();
@@ -140,9 +139,9 @@ pub fn card(entry: &'static Entry, theme: Theme) -> Result<String, InputError> {
         Some(ring) => RingArranger::default().arrange(&mut stage, ring, &Input::default(), session.reveal(), viewport),
         None => Arranger::default().arrange(&mut stage, viewport).expect("every lab's stage has a scene"),
     };
-    thumbnail::simplify_ring(std::rc::Rc::make_mut(&mut layout));
+    thumbnail::simplify_ring(std::rc::Rc::make_mut(&mut layout), session.reveal());
     let picture = svg::laid_out(&stage, &layout, Caption::Hidden, time_us, theme, &title);
-    Ok(thumbnail::crop(&picture, thumbnail::focus(&stage, &layout), layout.scale))
+    thumbnail::crop(&picture, thumbnail::focus(&stage, &layout, session.reveal()), layout.scale)
 }
 
 /// Renders the run so far as a space-time diagram. A long run shows only its latest steps.

@@ -38,11 +38,13 @@ impl Run {
     }
 
     pub(crate) fn positions_json(&self, names: &Names) -> Option<Value> {
-        Some((self.entry.info.positions?.write)(self.settings.positions.as_ref()?, names))
+        Some((self.entry.info.capabilities.positions?.write)(self.settings.positions.as_ref()?, names))
     }
 
     fn position_info(&self) -> Result<&'static PositionInfo, InputError> {
         let lab = self.entry.info;
-        lab.positions.ok_or_else(|| InputError::new(FIELD, format!("{} takes no positions; hash-ring does", lab.id)))
+        lab.capabilities
+            .positions
+            .ok_or_else(|| InputError::new(FIELD, format!("{} takes no positions; hash-ring does", lab.id)))
     }
 }

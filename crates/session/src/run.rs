@@ -13,6 +13,7 @@ use lab::Entry;
 use lab::cmd::Resolver;
 use lab::commands::{self, COMMANDS_MAX, FAR, TIME_US_MAX};
 use lab::definition::RunConfig;
+use lab::info::scenario::Pairs;
 use lab::info::{VariantInfo, VariantKind};
 use lab::input::error::{InputError, Quoted};
 use lab::input::json::{Fields, check_depth, kind_of};
@@ -89,54 +90,47 @@ impl Run {
     /// Creates a run with the settings that the page opens the lab with.
     pub fn of_opening(entry: &'static Entry) -> Result<Self, InputError> {
         let mut run = Self::of_entry(entry);
-        for (key, value) in entry.info.opens_with {
+        for (key, value) in entry.info.opening.settings {
             run.settings.set(entry.info.params, key, value)?;
         }
         Ok(run)
     }
 
-    /// Adds the settings and names of a [plain opening](lab::info::LabInfo::plain_settings), and makes drags change latency.
+    /// Gives the nodes [the opening's names](lab::info::OpeningInfo::names), and makes drags change latency.
     ///
     /// # Errors
     ///
-    /// Fails if the lab declares an invalid setting or name.
+    /// Fails if the lab declares an invalid name.
     pub fn into_plain(mut self) -> Result<Self, InputError> {
         let info = self.entry.info;
-        for (key, value) in info.plain_settings {
-            self.settings.set(info.params, key, value)?;
-        }
         let ids = self.names();
-        for (index, name) in info.plain_names.iter().enumerate() {
+        for (index, name) in info.opening.names.iter().enumerate() {
             self.custom_names.set(&ids, &format!("n{}", index + 1), name)?;
         }
-        self.drag_latency = ids.len() > 1 && info.picture != view::Picture::Ring && !info.takes_system();
+        self.drag_latency = ids.len() > 1 && info.opening.picture != view::Picture::Ring && !info.takes_system();
         Ok(self)
     }
 
-    /// Changes the variant. Only the correct one has a guide, so any other drops the settings of a plain opening. Values that the
-    /// user has chosen stay.
+    /// Changes the variant. Its own settings replace those of the opening, and a bug gets those that the guide
+    /// [holds back](lab::info::GuideInfo::holds_back). Values that the user has chosen stay.
     #[must_use]
     pub fn with_variant(mut self, variant: &'static VariantInfo) -> Self {
-        if variant.kind != VariantKind::Correct
-            && self.settings.sites.is_empty()
-            && let Ok(opening) = Self::of_opening(self.entry)
-            && let Ok(plain) = opening.clone().into_plain()
-        {
-            for param in self.entry.info.params {
-                let [own, usual, plain] = [&self, &opening, &plain].map(|run| run.settings.get(&[], param));
-                if own == plain && own != usual {
-                    self.settings.put(param, usual);
-                }
+        let info = self.entry.info;
+        for param in info.params {
+            let value_in = |table: Pairs| param.parse(table.iter().find(|(key, _)| *key == param.key)?.1).ok();
+            if value_in(info.opening.settings) != Some(self.settings.get(&[], param)) {
+                continue;
+            }
+
+            if variant.overrides.iter().any(|(key, _)| *key == param.key) {
+                self.settings.reset(param);
+            } else if variant.kind != VariantKind::Correct
+                && let Some(value) = value_in(info.guide.holds_back)
+            {
+                self.settings.put(param, value);
             }
         }
         Self { variant, ..self }
-    }
-
-    /// Creates the showcase run that a lab's card shows. A parameter that is not live can be set by its first commands, at
-    /// time 0, and becomes a setting of the run.
-    pub fn of_showcase(entry: &'static Entry) -> Result<Self, InputError> {
-        let commands = (entry.info.showcase.commands)();
-        if commands.is_empty() { Self::of_opening(entry) } else { Self::of_entry(entry).restarted_with(commands) }
     }
 
     /// Replaces the run's commands. Those that set a parameter that is not live, at time 0, become settings.

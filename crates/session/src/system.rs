@@ -69,6 +69,7 @@ impl Run {
 }
 
 /// Points a command at the same machines under their new ids. Returns `None` if it has no meaning in the new run.
+#[warn(clippy::wildcard_enum_match_arm)]
 fn renumber<Op>(command: &mut Command<Op>, follow: &dyn Fn(NodeId) -> Option<NodeId>) -> Option<()> {
     match command {
         // The edit has changed the messages and timers that these choose among.
@@ -97,6 +98,7 @@ fn renumber<Op>(command: &mut Command<Op>, follow: &dyn Fn(NodeId) -> Option<Nod
             }
         }
         Command::Message { .. } | Command::AddNode(_) | Command::Move { .. } => return None,
+        _ => unreachable!("clippy reports a command that is missing here"),
     }
     Some(())
 }

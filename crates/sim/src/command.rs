@@ -30,6 +30,7 @@ use crate::params::ParamKey;
 /// assert_eq!([a, b, c].map(|id| world.node(id).unwrap().value), [7, 7, 0]);
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
 pub enum Command<Op> {
     /// Submits a client operation to a node. The request is refused if the node is down or paused.
     Request {

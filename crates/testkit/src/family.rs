@@ -31,7 +31,7 @@ pub fn check_family(entries: &[&'static Entry]) {
 }
 
 /// Replays the runs in a lab's `parity/`, `bugs/` and `cases/` against their recorded digests and verdicts, and validates
-/// the commands of its buttons and showcase. Returns one line for each problem.
+/// the commands of its buttons. Returns one line for each problem.
 #[must_use]
 pub fn lab_problems(entry: &'static Entry, folder: &Path) -> Vec<String> {
     let mut problems = command_problems(entry);
@@ -93,7 +93,7 @@ fn check_case(entry: &'static Entry, path: &Path) -> Result<(), String> {
     if differences.is_empty() { Ok(()) } else { Err(format!("{}\n  {}", case.about, differences.join("\n  "))) }
 }
 
-/// Validates the commands of a lab's buttons and showcase like those of a user. Returns one line for each problem.
+/// Validates the commands of a lab's buttons like those of a user. Returns one line for each problem.
 #[must_use]
 pub fn command_problems(entry: &'static Entry) -> Vec<String> {
     let info = entry.info;
@@ -106,8 +106,8 @@ pub fn command_problems(entry: &'static Entry) -> Vec<String> {
     let initial = Run::of_entry(entry).names();
     let cast = Cast { who: Some(NodeId(0)), old: Some((NodeId(0), 1)), new: Some((NodeId(1), 2)), ..Cast::default() };
     let resolver = Resolver { params: info.params, names: &initial, cast };
-    let mut results = vec![("the showcase", Run::of_showcase(entry).and_then(validate))];
-    for action in info.actions.iter().chain(info.hints.iter().flat_map(|hint| hint.actions)) {
+    let mut results = Vec::new();
+    for action in info.guide.actions.iter().chain(info.guide.hints.iter().flat_map(|hint| hint.actions)) {
         let commands: Result<Vec<Stamped<Value>>, InputError> =
             (action.commands)().into_iter().map(|command| command.at_us(0).resolve(&resolver)).collect();
         let mut run = Run::of_entry(entry);

@@ -39,7 +39,13 @@ impl<L: Lab> Scenario<L> {
     /// A scenario with the settings that the page opens the lab with.
     #[must_use]
     pub fn opening(entry: &'static Entry) -> Self {
-        entry.info.opens_with.iter().fold(Self::new(entry), |it, (key, value)| it.set(&format!("{key}={value}")))
+        entry.info.opening.settings.iter().fold(Self::new(entry), |it, (key, value)| it.set(&format!("{key}={value}")))
+    }
+
+    /// A scenario with the settings that the lab's stories start from, and with its traffic.
+    #[must_use]
+    pub fn of_story(entry: &'static Entry) -> Self {
+        entry.info.scenario.settings.iter().fold(Self::new(entry), |it, (key, value)| it.set(&format!("{key}={value}")))
     }
 
     /// Selects a variant by its id.

@@ -35,7 +35,7 @@ pub fn fault_reports(entry: &'static Entry) -> Vec<FaultReport> {
 
 fn reports_of(run: &Run) -> Vec<FaultReport> {
     let entry = run.entry;
-    let length_us = (FAULT_SECONDS * 1e6 * entry.info.speed) as u64;
+    let length_us = (FAULT_SECONDS * 1e6 * entry.info.opening.speed) as u64;
     let length_us = length_us.max((entry.service_limits)(run.config()).usual_us * 4);
     let open = || {
         let mut session = run.open().expect("a valid opening");

@@ -35,7 +35,7 @@ pub struct Trial<L: Lab> {
 impl<L: Lab> Trial<L> {
     #[track_caller]
     pub(crate) fn new(run: &Run, setup: Setup<L>) -> Self {
-        let checks = Checks::new(run.entry.info, setup.oracle, setup.names.clone(), &setup.config, &setup.cluster);
+        let checks = Checks::new(run.config(), setup.oracle, setup.names.clone(), &setup.config, &setup.cluster);
         let observer = Tampered { oracle: checks, mutation: None };
         let driver = Driver::new(run.seed, setup.config, setup.cluster, observer);
         let mut trial = Self { entry: run.entry, names: setup.names.into(), scheduled: Vec::new(), driver, now_us: 0 };

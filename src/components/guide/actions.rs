@@ -100,7 +100,7 @@ fn perform(action: Action, app: AppState, router: Router, playground: Playground
     let is_blocked = playground.guide_step.get().is_blocked_by_settings || playground.read(Session::applied) == 0;
     match action {
         Action::TryAgain if !is_blocked => playground.send(Event::Reset),
-        Action::TryAgain | Action::ResetSettings => app.open_lab(lab, !router.embedded),
+        Action::TryAgain | Action::ResetSettings => app.open_lab(lab),
         Action::Step(label) => playground.send(Event::ExecuteAll(commands(playground, label))),
         Action::Next(_) => playground.send(Event::TakeNextStep),
         Action::Tour(id) => router.tours().choose(id),

@@ -105,7 +105,7 @@ fn SitesItem() -> impl IntoView {
     let has_sites = playground.read(|session| !session.sites().is_empty());
     let switch = move |_| {
         if has_sites {
-            return app.open_lab(playground.lab.get_untracked().id, true);
+            return app.open_lab(playground.lab.get_untracked().id);
         }
         match playground.read(|session| session.run_as_opened().with_opening_sites()) {
             Ok(run) => playground.send(Event::Open { run: Box::new(run), time_us: None, archives: true }),

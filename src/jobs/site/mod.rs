@@ -6,7 +6,7 @@ mod stills;
 use serde_json::{Map, Value};
 use session::LoadError;
 
-use crate::loader::{load_code, load_diagrams, split_point};
+use crate::loader::{load_code, load_compiler, load_diagrams, split_point};
 use crate::platform::chunks;
 
 /// The texts of files, by their paths.
@@ -24,6 +24,8 @@ pub async fn run(request: &str) -> Result<String, String> {
         chunks::fetch_tour(tour).await?;
     }
     load_diagrams().await.map_err(not_loaded)?;
+    load_compiler().await.map_err(not_loaded)?;
+    super::editor_runner().load().await.map_err(not_loaded)?;
 
     site_runner().load().await.map_err(not_loaded)?(request)
 }

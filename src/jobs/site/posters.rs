@@ -7,6 +7,7 @@ use lab::input::params::Shape;
 use lab::{Entry, InputError, LabInfo};
 use serde_json::{Value, json};
 use session::{LabListing, Run, picture};
+use tours::{Plan, Tour};
 use view::Theme;
 use view::lens::LensKind;
 
@@ -25,7 +26,7 @@ pub fn draw_all() -> Result<Files, String> {
         let entry = lab.entry().map_err(text)?;
         let in_lab = |error| format!("{}: {error}", entry.info.id);
         add_posters(&mut files, entry).map_err(in_lab)?;
-        labs.push(describe(lab, entry).map_err(in_lab)?);
+        labs.push(describe(lab, entry).map_err(text).map_err(in_lab)?);
     }
 
     add_home_animations(&mut files).map_err(|error| format!("the home page's animation: {error}"))?;
@@ -35,20 +36,30 @@ pub fn draw_all() -> Result<Files, String> {
 }
 
 const fn has_plain_opening(info: &LabInfo) -> bool {
-    !info.plain_names.is_empty() || !info.plain_settings.is_empty()
+    !info.opening.names.is_empty()
 }
 
 /// Adds a lab's opening, its card and any plain opening, with names such as `paxos-opening-light.svg`.
-fn add_posters(files: &mut Files, entry: &'static Entry) -> Result<(), InputError> {
+fn add_posters(files: &mut Files, entry: &'static Entry) -> Result<(), String> {
+    let story = starter_story(entry)?;
+    let plan = Plan::of(&story).map_err(text)?;
     for theme in [Theme::Light, Theme::Dark] {
         let name = |kind| format!("{}-{kind}-{}.svg", entry.info.id, theme.name());
-        files.insert(name("opening"), picture::opening(entry, theme)?.into());
-        files.insert(name("card"), picture::card(entry, theme)?.into());
+        files.insert(name("opening"), picture::opening(entry, theme).map_err(text)?.into());
+        files.insert(name("card"), Still::thumbnail(&story, &plan, theme).map_err(text)?.into());
         if has_plain_opening(entry.info) {
-            files.insert(name("plain"), picture::plain_opening(entry, theme)?.into());
+            files.insert(name("plain"), picture::plain_opening(entry, theme).map_err(text)?.into());
         }
     }
     Ok(())
+}
+
+/// Compiles a lab's starter story. It goes through the editor's split point, which keeps the stories out of this chunk.
+fn starter_story(entry: &Entry) -> Result<Tour, String> {
+    let ask_editor = crate::jobs::editor_runner().get().ok_or("the editor's code has not loaded")?;
+    let answer = ask_editor(&json!({"ask": "starter", "lab": entry.info.id}).to_string()).map_err(text)?;
+    let source = lab::input::json::parse(answer.as_bytes(), "not JSON").map_err(text)?;
+    crate::loader::read_tour(source.as_str().unwrap_or_default()).map_err(text)
 }
 
 /// Adds the beginning of the home page's run as an animation for each stage, such as `raft-election-plain-860x425.svg`.
@@ -56,7 +67,7 @@ fn add_home_animations(files: &mut Files) -> Result<(), InputError> {
     let run = catalog::address::read(&[], "").read_run()?;
     let id = run.entry.info.id;
     let start_us = run.open()?.opening_us();
-    let end_us = start_us + (HOME_SECONDS * run.entry.info.speed * 1e6) as u64;
+    let end_us = start_us + (HOME_SECONDS * run.entry.info.opening.speed * 1e6) as u64;
     let storyboard = Storyboard::of_range(Still::of_run(run, end_us), start_us..end_us, None)?;
 
     for (width, height) in HOME_STAGES {
@@ -76,7 +87,7 @@ fn describe(lab: &LabListing, entry: &'static Entry) -> Result<Value, InputError
 
     let variant = catalog::opening_run(entry)?.variant;
     let (title, text) =
-        if variant.kind == lab::VariantKind::Correct { info.prompt } else { (variant.title, variant.summary) };
+        if variant.kind == lab::VariantKind::Correct { info.guide.prompt } else { (variant.title, variant.summary) };
 
     let mut controls = Vec::new();
     for control in &scene.controls {
@@ -92,17 +103,17 @@ fn describe(lab: &LabListing, entry: &'static Entry) -> Result<Value, InputError
     Ok(json!({
         "id": info.id,
         "title": info.title,
-        "aliases": info.aliases,
-        "family": info.family,
+        "aliases": info.listing.aliases,
+        "family": info.listing.family,
         "question": lab.family.question,
-        "summary": info.summary,
+        "summary": info.listing.summary,
         "bugs": lab.card.bugs,
         "invitation": [title, text],
         "plainUnless": has_plain_opening(info).then_some(catalog::address::AUTHORED_PARAMS),
-        "stage": info.picture.id(),
+        "stage": info.opening.picture.id(),
         "headlines": scene.headlines.len(),
         "controls": controls,
-        "editor": info.lenses.iter().any(|lens| matches!(lens, LensKind::Script | LensKind::System)),
+        "editor": info.capabilities.lenses.iter().any(|lens| matches!(lens, LensKind::Script | LensKind::System)),
     }))
 }
 

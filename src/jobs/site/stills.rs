@@ -64,7 +64,7 @@ impl Batch {
         session.set_reveal(moment.reveal);
         session.seek(at_us);
 
-        let view = options.picture.unwrap_or(session.reveal().picture(moment.run.entry.info.picture));
+        let view = options.picture.unwrap_or(session.reveal().picture(moment.run.entry.info.opening.picture));
         for (suffix, size) in SIZES {
             let svg = picture::of(view, &session, at_us as f64, Theme::Light, Some(size));
             self.files.insert(format!("{file}{suffix}.svg"), with_both_themes(&svg).into());

@@ -11,7 +11,7 @@ use std::process::Command;
 use crate::{browser, build, files, paths, proc};
 use table::Table;
 
-const PARTS: [&str; 12] = [
+const PARTS: [&str; 13] = [
     "engine",
     "peers",
     "ledger",
@@ -24,6 +24,7 @@ const PARTS: [&str; 12] = [
     "scripts",
     "system",
     "figures",
+    "logs",
 ];
 
 pub fn command(args: &[String]) -> Result<(), String> {
@@ -88,7 +89,7 @@ fn measure(part: &str, table: &mut Table) -> Result<(), String> {
             native.args(["--bench", "labs", "--", part]).arg(&inputs);
             table.read(&output(native, "the labs' benchmark")?)?;
             match part {
-                "ledger" | "transactions" | "system" | "figures" => Ok(()),
+                "ledger" | "transactions" | "system" | "figures" | "logs" => Ok(()),
                 "checker" => porcupine(&inputs, table),
                 _ => page(part, &inputs, table),
             }

@@ -19,22 +19,27 @@ const NODES: ParamInfo = servers(3, (2, 9));
 static INFO: LabInfo = LabInfo {
     id: "@ID@",
     title: "@TITLE@",
-    family: "@FAMILY@",
-    summary: "Replicas gossip a counter and keep the largest value, so it never goes back.",
-    prompt: ("Add 10 at one replica.", "The new value spreads to the others by gossip."),
-    actions: &[action("Add 10 at n1", || vec![cmd::request("n1", Op::Add(10))])],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "@FAMILY@",
+        summary: "Replicas gossip a counter and keep the largest value, so it never goes back.",
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("A replica adopts only larger values, and saves a value before it sends it."),
         bug(Bugs::LAST_MESSAGE_WINS),
     ],
     params: &[NODES, param(Config::INCREMENT_MS), LATENCY, DISK_SYNC, DISTANCE],
-    // Scenarios start without background traffic. `ScenarioInfo` also takes the lab's own words.
-    scenario: ScenarioInfo { size: "nodes", traffic: &["increment-ms"], ..ScenarioInfo::DEFAULT },
     ops: &[op("add", "Add", "Adds to a replica's value.").with(&[ops::number("Amount", 10, (1, 1_000))])],
     metrics: CounterMetrics::IDS,
-    speed: 0.1,
-    showcase: Showcase { from_us: 0, until_us: 2_000_000, still_us: 500_000, speed: 0.2, ..LabInfo::BASE.showcase },
+    guide: GuideInfo {
+        prompt: ("Add 10 at one replica.", "The new value spreads to the others by gossip."),
+        actions: &[action("Add 10 at n1", || vec![cmd::request("n1", Op::Add(10))])],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
+    },
+    opening: OpeningInfo { speed: 0.1, ..OpeningInfo::DEFAULT },
+    // Scenarios start without background traffic. `ScenarioInfo` also takes the lab's own words.
+    scenario: ScenarioInfo { speed: 0.1, size: "nodes", traffic: &["increment-ms"], ..ScenarioInfo::DEFAULT },
     ..LabInfo::BASE
 };
 

@@ -39,7 +39,7 @@ impl StillSheet {
     pub fn new(stills: &[Still], view: Option<Picture>, width: Option<u64>) -> Result<Self, InputError> {
         check_width(width)?;
         let width = width.map_or(WIDTH, |width| width as f64);
-        let view = view.unwrap_or(stills[0].reveal.picture(stills[0].run.entry.info.picture));
+        let view = view.unwrap_or(stills[0].reveal.picture(stills[0].run.entry.info.opening.picture));
         let mut sessions = Vec::new();
         for still in stills {
             let mut session = still.play()?;

@@ -59,7 +59,7 @@ impl Recording {
         width: f64,
         height: Option<f64>,
     ) -> Result<Self, InputError> {
-        let view = view.unwrap_or(storyboard.still.reveal.picture(storyboard.still.run.entry.info.picture));
+        let view = view.unwrap_or(storyboard.still.reveal.picture(storyboard.still.run.entry.info.opening.picture));
         let stage_size = match height {
             Some(height) => Size::new(width, height),
             // A step that cannot be played fails below.

@@ -164,7 +164,7 @@ fn steady_times(range_us: Range<u64>, speed: f64) -> Result<Vec<u64>, InputError
 
 /// The times of the frames before `end`, skipping dead time and slowing for key moments.
 fn paced_times(end: &Still, start_us: u64) -> Result<Vec<u64>, InputError> {
-    let speed = end.run.entry.info.speed;
+    let speed = end.run.entry.info.opening.speed;
     let frame_us = f64::from(FRAME_MS) * 1_000.0 * speed;
     let mut session = end.play()?;
     session.seek(start_us);

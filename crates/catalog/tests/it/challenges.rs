@@ -27,7 +27,7 @@ fn selected() -> impl Iterator<Item = &'static Challenge> {
 
 /// Converts seconds of watching to simulated µs.
 fn watched_us(challenge: &Challenge, seconds: f64) -> u64 {
-    (seconds * challenge.speed.unwrap_or(challenge.start.entry.info.speed) * 1e6) as u64
+    (seconds * challenge.speed.unwrap_or(challenge.start.entry.info.opening.speed) * 1e6) as u64
 }
 
 fn open(challenge: &Challenge, run: &Run) -> Session {

@@ -27,7 +27,8 @@ fn drawn_texts(svg: &str) -> Vec<String> {
 fn no_lab_shows_the_id_or_old_name_of_a_renamed_node() {
     let mut left = Vec::new();
     for entry in entries() {
-        let (plain, time_us) = (Run::of_showcase(entry).unwrap(), entry.info.showcase.still_us);
+        let (plain, time_us) = crate::pictures::starter_moment(entry);
+        let plain = Run { custom_names: Default::default(), ..plain };
         let (before, mut named) = (at(&plain, time_us), plain.clone());
         for (index, id) in before.processes().iter().enumerate() {
             named.set_name(id, &format!("Ω{index}")).unwrap();

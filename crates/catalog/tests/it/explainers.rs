@@ -64,7 +64,7 @@ fn no_slide_asks_for_a_gesture() {
 
 #[test]
 fn every_gesture_in_a_scene_has_a_ghost_stroke() {
-    for mut player in explainers().filter(|it| it.tour().run().entry.info.picture == Picture::Network) {
+    for mut player in explainers().filter(|it| it.tour().run().entry.info.opening.picture == Picture::Network) {
         for index in 0..player.tour().steps.len() {
             let session = show(player.enter(index));
             let gesture: Option<&GestureHint> = player.step().attempt.as_ref().and_then(|it| it.gesture.as_ref());
@@ -84,7 +84,7 @@ fn every_exported_step_leaves_out_the_hidden_nodes() {
     for mut player in explainers() {
         for index in 0..player.tour().steps.len() {
             let session = follow(&mut player, index);
-            let (stage, view) = (session.revealed_stage(), player.tour().run().entry.info.picture);
+            let (stage, view) = (session.revealed_stage(), player.tour().run().entry.info.opening.picture);
             for (name, size) in SIZES {
                 let file = format!("{}-{name}-{:02}.svg", player.tour().id, index + 1);
                 let svg = picture::of(view, &session, session.time_us() as f64, Theme::Light, Some(size));

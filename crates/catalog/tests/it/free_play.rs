@@ -37,10 +37,10 @@ fn free_play_text(session: &Session) -> Option<String> {
 
 #[test]
 fn no_button_leaves_the_guide_and_a_stray_command_leaves_it_at_every_step() {
-    for info in entries().into_iter().map(|entry| entry.info).filter(|info| !info.hints.is_empty()) {
+    for info in entries().into_iter().map(|entry| entry.info).filter(|info| !info.guide.hints.is_empty()) {
         let mut session = opened(info.id);
         let node = session.stage().nodes.remove(0).id;
-        for _ in 0..=info.hints.len() {
+        for _ in 0..=info.guide.hints.len() {
             let (goal, applied) = (session.goal(), session.applied());
             assert!(!session.is_free_play(), "{}: {goal:?}", info.id);
             let text = text_after(&mut session, &json!({"do": "disk", "node": node, "mode": "full"}));
@@ -48,7 +48,7 @@ fn no_button_leaves_the_guide_and_a_stray_command_leaves_it_at_every_step() {
             session.seek(session.time_us() + 100_000);
             session.return_to_guide();
             assert_eq!((session.goal(), session.run().commands.len()), (goal.clone(), applied), "{}", info.id);
-            if goal.done.len() < info.hints.len() {
+            if goal.done.len() < info.guide.hints.len() {
                 follow_one_step(&mut session);
             }
         }

@@ -49,7 +49,7 @@ fn every_cluster_stays_readable_after_random_gestures() {
         let mut windows = audit::VIEWPORTS.map(|viewport| (viewport, Arranger::default()));
         for gesture in 1..=GESTURES {
             random_gesture(&mut session, &mut random);
-            session.seek(session.time_us() + (entry.info.speed * 1e6) as u64);
+            session.seek(session.time_us() + (entry.info.opening.speed * 1e6) as u64);
             let stage = session.stage();
             for wire in &stage.scene.as_ref().unwrap().wires {
                 let ends = (wire.from.min(wire.to), wire.from.max(wire.to));

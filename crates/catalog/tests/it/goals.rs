@@ -173,7 +173,7 @@ fn play(session: &mut Session, done: usize) -> (u64, u64) {
 fn each_goal_comes_true_and_is_taken_back_by_going_back() {
     for lab in catalog::catalog().iter() {
         let entry = lab.entry().unwrap();
-        if entry.info.hints.is_empty() {
+        if entry.info.guide.hints.is_empty() {
             continue;
         }
         for seed in 1..=6 {
@@ -201,7 +201,7 @@ fn each_goal_comes_true_and_is_taken_back_by_going_back() {
                 let (_, at_us) = play(&mut session, place + 1);
                 let goal = session.goal();
                 check_words(entry.info.id, &goal);
-                check_claim(entry.info.hints[place].when, &session, &goal);
+                check_claim(entry.info.guide.hints[place].when, &session, &goal);
                 seen.push((at_us, goal));
             }
             let (_, last) = seen.last().unwrap();
@@ -270,7 +270,7 @@ fn a_wrong_variant_and_a_lab_without_beats_keep_their_words() {
         for variant in entry.info.variants.iter().filter(|variant| variant.kind != VariantKind::Correct) {
             let mut session = Run { variant, ..Run::of_entry(entry) }.open().unwrap();
             session.seek(2_000_000);
-            assert_eq!((session.goal().count, session.goal().title), (1, entry.info.prompt.0.to_owned()));
+            assert_eq!((session.goal().count, session.goal().title), (1, entry.info.guide.prompt.0.to_owned()));
         }
     }
 }
@@ -326,7 +326,7 @@ fn what_broke_has_its_causes_in_order() {
 }
 
 #[test]
-fn every_button_and_showcase_gives_valid_commands() {
+fn every_button_gives_valid_commands() {
     let problems: Vec<String> = crate::systems::entries().into_iter().flat_map(testkit::command_problems).collect();
     assert!(problems.is_empty(), "\n{}\n", problems.join("\n"));
 }

@@ -91,7 +91,7 @@ fn ring_problems(session: &Session, viewport: Viewport) -> Vec<String> {
 fn own_picture_problems(session: &Session, mode: &str, moment: &str) -> Vec<String> {
     let mut found = Vec::new();
     for window in Window::all() {
-        let problems = match session.run().entry.info.picture {
+        let problems = match session.run().entry.info.opening.picture {
             Picture::Network => break,
             Picture::Ring => ring_problems(session, window.stage(mode)),
             Picture::SpaceTime => {
@@ -148,8 +148,10 @@ fn every_tour_step_starts_and_ends_with_a_clean_scene() {
 /// `--nocapture` prints each lab's median text size, and the height of its picture.
 #[test]
 fn text_is_large_enough_in_each_window() {
-    let scenes =
-        catalog::catalog().iter().map(|lab| lab.entry().unwrap()).filter(|it| it.info.picture == Picture::Network);
+    let scenes = catalog::catalog()
+        .iter()
+        .map(|lab| lab.entry().unwrap())
+        .filter(|it| it.info.opening.picture == Picture::Network);
     let stages: Vec<_> = scenes.map(|entry| (entry.info.id, opened(entry).stage())).collect();
     for window in Window::all() {
         let viewport = window.stage(if window.0["name"] == "embed" { "lab" } else { "tour" });

@@ -34,9 +34,9 @@ fn leader(session: &Session) -> String {
 fn each_lab_opens_lenses_that_it_offers() {
     for entry in crate::systems::entries() {
         let info = entry.info;
-        assert!(info.opening_lenses.iter().all(|kind| info.lenses.contains(kind)), "{}", info.id);
+        assert!(info.opening.lenses.iter().all(|kind| info.capabilities.lenses.contains(kind)), "{}", info.id);
         let session = open(json!({"lab": info.id}));
-        for kind in info.lenses {
+        for kind in info.capabilities.lenses {
             let offered = match kind {
                 LensKind::Inspector => session.inspector("n1", false).is_some(),
                 LensKind::SpaceTime | LensKind::Comparison => !session.processes().is_empty(),

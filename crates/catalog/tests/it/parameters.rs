@@ -81,6 +81,25 @@ fn a_parameter_that_is_added_in_front_changes_no_digest() {
 }
 
 #[test]
+fn a_display_option_changes_no_state() {
+    let mut options = 0;
+    for entry in crate::systems::entries() {
+        for option in entry.info.params.iter().filter(|param| param.is_display_option) {
+            let [on, off] = ["on", "off"].map(|value| {
+                let mut run = Run::of_opening(entry).unwrap();
+                run.set(option.key, value).unwrap();
+                let mut session = run.open().unwrap();
+                session.seek(3_000_000);
+                (session.step_count(), session.state_hash())
+            });
+            assert_eq!(on, off, "{}: {}", entry.info.id, option.key);
+            options += 1;
+        }
+    }
+    assert!(options > 0);
+}
+
+#[test]
 fn a_load_that_is_set_to_zero_stops_and_can_be_resumed() {
     for entry in crate::systems::entries() {
         let is_load = |param: &&ParamInfo| param.key.ends_with("-every-ms") && param.default.low > 0;

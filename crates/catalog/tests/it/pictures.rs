@@ -1,8 +1,33 @@
 //! The stage as a picture that stands alone.
 
+use catalog::still::Still;
+use lab::Entry;
 use session::Run;
 use session::picture::*;
+use tours::{Plan, Tour};
 use view::Theme;
+
+fn starter_story(entry: &'static Entry) -> (Tour, Plan) {
+    let run = Run::of_opening(entry).unwrap();
+    let text = scenario::editor::starter(catalog::catalog(), &run, catalog::starter_story(entry.info.id));
+    let tour = scenario::read_tour(catalog::catalog(), &text).unwrap();
+    let plan = Plan::of(&tour).unwrap();
+    (tour, plan)
+}
+
+/// The run of a lab's starter story, and the time of its still.
+pub fn starter_moment(entry: &'static Entry) -> (Run, u64) {
+    let (tour, plan) = starter_story(entry);
+    let still = Still::of_story(&tour, &plan, None).unwrap().pop().unwrap();
+    let mut session = still.play().unwrap();
+    still.rewind_to_evidence(&mut session);
+    (still.run, session.time_us())
+}
+
+fn card(entry: &'static Entry, theme: Theme) -> Result<String, lab::InputError> {
+    let (tour, plan) = starter_story(entry);
+    Still::thumbnail(&tour, &plan, theme)
+}
 
 #[test]
 fn a_lab_with_a_ring_shows_it_unless_somebody_looks_at_the_network() {
@@ -47,10 +72,9 @@ fn each_lab_has_a_picture_of_how_it_opens_and_one_for_its_card() {
     for lab in catalog::catalog().iter() {
         let entry = lab.entry().unwrap();
         let opened = Run::of_opening(entry).unwrap().open().unwrap();
-        let [opening_us, still_us] = [opened.opening_us(), entry.info.showcase.still_us];
-        let mut session = Run::of_showcase(entry).unwrap().open().unwrap();
-        session.seek(still_us);
-        let still = title(&session, still_us as f64);
+        let opening_us = opened.opening_us();
+        let (run, still_us) = starter_moment(entry);
+        let still = title(&run.open().unwrap(), still_us as f64);
         for (picture, said) in [(opening as fn(_, _) -> _, title(&opened, opening_us as f64)), (card, still)] {
             let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| picture(entry, theme).unwrap());
             assert!(light.contains(&format!("<title>{said}</title>")), "{said}");
@@ -68,10 +92,12 @@ fn a_thumbnail_is_cropped_and_has_no_headlines_or_message_labels() {
     let view_box: Vec<_> = ring.split('"').nth(3).unwrap().split(' ').collect();
     assert_eq!(view_box[2], view_box[3], "only the ring is left");
 
-    let entry = entry("two-phase-commit");
-    let mut session = Run::of_showcase(entry).unwrap().open().unwrap();
-    session.seek(entry.info.showcase.still_us);
-    let (thumbnail, stage) = (card(entry, Theme::Light).unwrap(), session.stage());
+    let mut session = Run::of_lab(catalog::catalog(), "two-phase-commit").unwrap().open().unwrap();
+    while session.stage().messages.iter().all(|message| message.label.is_none()) {
+        assert!(session.step());
+    }
+    let thumbnail = thumbnail(&session, view::Picture::Network, Theme::Light);
+    let stage = session.stage();
     let labels: Vec<_> = stage.messages.iter().filter_map(|message| message.label.as_ref()).collect();
     assert!(!labels.is_empty() && labels.iter().all(|label| !thumbnail.contains(&format!(">{}</text>", label.text))));
     assert!(!thumbnail.contains(&format!(">{}</text>", stage.scene.unwrap().headlines[0].label)));

@@ -1,5 +1,6 @@
 //! A plain opening has real names, few words, and asks its question before the answer.
 
+use lab::input::params::Setting;
 use lab::runtime::summary::Severity;
 use render::{Arranger, Viewport};
 use serde_json::json;
@@ -22,31 +23,69 @@ fn opened(lab: &str) -> Session {
 }
 
 #[test]
-fn only_a_plain_address_gets_the_names_and_settings() {
-    for query in ["", "lab=raft-log&theme=dark", "lab=quorum&utm_source=x", "lab=hash-ring&lens=checks"] {
+fn only_an_address_that_describes_no_run_gets_the_names() {
+    for query in ["", "lab=raft-log&theme=dark", "lab=quorum&utm_source=x", "lab=hash-ring&lens=checks", "embed=1"] {
         assert_eq!(run_at(query).to_json()["names"]["n1"], "Paris", "{query}");
     }
-    for query in ["embed=1", "seed=1", "t=1s", "paused=1", "set.nodes=3", "name.n2=A", "chrome=none", "tour=x", "do=[]"]
-    {
+    for query in ["seed=1", "t=1s", "paused=1", "set.nodes=3", "name.n2=A", "tour=x", "do=[]"] {
         assert!(run_at(query).to_json()["names"]["n1"].is_null(), "{query}");
-        assert!(run_at(&format!("lab=gossip&{query}")).to_json()["set"]["quiet-start"].is_null(), "{query}");
     }
 }
 
 #[test]
-fn another_variant_keeps_the_names_and_does_not_wait_for_the_guide() {
-    let changed = |query| {
-        let run = run_at(query);
-        let variant = &run.entry.info.variants[1];
-        run.with_variant(variant).to_json()
-    };
-    assert_eq!(changed("")["names"]["n1"], "Paris");
-    assert_eq!(changed("lab=gossip")["set"]["quiet-start"], "off");
-    assert_eq!(changed("lab=cap&set.customer-every-ms=77")["set"]["customer-every-ms"], 77);
+fn the_page_embeds_and_talks_open_a_lab_with_the_same_settings() {
+    for entry in crate::systems::entries() {
+        let opening = Run::of_opening(entry).unwrap().settings;
+        for query in ["", "embed=1", "present=1", "chrome=none", "seed=7", "paused=1", "embed=1&t=1s"] {
+            assert_eq!(run_at(&format!("lab={}&{query}", entry.info.id)).settings, opening, "{query}");
+        }
+    }
 }
 
 #[test]
-fn the_first_picture_has_the_names_and_an_embeds_poster_has_none() {
+fn a_variant_brings_its_own_settings_and_keeps_those_of_the_user() {
+    let mut replaced = 0;
+    for entry in crate::systems::entries() {
+        let opening = Run::of_opening(entry).unwrap();
+        for variant in entry.info.variants {
+            for &(key, own) in variant.overrides {
+                let param = entry.info.params.iter().find(|param| param.key == key).unwrap();
+                let value = |run: Run| run.with_variant(variant).settings.get(variant.overrides, param);
+                assert_eq!(value(opening.clone()), own, "{} {}: {key}", entry.info.id, variant.id);
+                replaced += usize::from(opening.settings.has(param));
+
+                let is_at_max = opening.settings.get(&[], param).low == param.max;
+                let chosen = Setting::number(if is_at_max { param.min } else { param.max });
+                let mut changed = opening.clone();
+                changed.settings.put(param, chosen);
+                assert_eq!(value(changed), chosen, "{} {}: {key}", entry.info.id, variant.id);
+            }
+        }
+    }
+    assert!(replaced > 0);
+}
+
+#[test]
+fn a_bug_gets_the_settings_that_the_guide_holds_back() {
+    for entry in crate::systems::entries() {
+        let opening = Run::of_opening(entry).unwrap();
+        for &(key, value) in entry.info.guide.holds_back {
+            let param = entry.info.params.iter().find(|param| param.key == key).unwrap();
+            let wanted = param.parse(value).unwrap();
+            assert_ne!(opening.settings.get(&[], param), wanted, "{}: {key}", entry.info.id);
+
+            for bug in entry.info.variants[1..].iter().filter(|it| it.overrides.iter().all(|(own, _)| *own != key)) {
+                assert_eq!(opening.clone().with_variant(bug).settings.get(&[], param), wanted, "{}: {key}", bug.id);
+            }
+        }
+    }
+    let gossip = run_at("lab=gossip");
+    let bug = &gossip.entry.info.variants[1];
+    assert_eq!(gossip.with_variant(bug).to_json()["set"]["quiet-start"], "off");
+}
+
+#[test]
+fn the_first_picture_has_the_names_and_that_of_an_authored_run_has_none() {
     let entry = run_at("").entry;
     assert!(picture::plain_opening(entry, Theme::Light).unwrap().contains("Paris"));
     assert!(!picture::opening(entry, Theme::Light).unwrap().contains("Paris"));

@@ -147,7 +147,7 @@ fn figures(session: &Session) -> Vec<(String, String)> {
 
 /// The texts that are drawn in a session's picture.
 fn drawn_texts(session: &Session) -> Vec<String> {
-    let view = session.run_as_opened().entry.info.picture;
+    let view = session.run_as_opened().entry.info.opening.picture;
     let svg = picture::of(view, session, session.time_us() as f64, Theme::Light, Some(EXPLAINER_SIZE));
     let mut texts: Vec<String> = SVG_TEXT.captures_iter(&svg).map(|found| found[1].to_owned()).collect();
 

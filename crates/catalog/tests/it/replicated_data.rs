@@ -130,7 +130,11 @@ fn write_skew_is_not_blamed_on_a_later_isolation_level() {
 
 #[test]
 fn gossip_rounds_leave_out_the_time_for_which_the_rumor_was_dead() {
-    let mut session = opening("gossip");
+    let mut run = Run::of_opening(entry("gossip")).unwrap();
+    for (key, value) in [("quiet-start", "off"), ("gossip-every-ms", "600"), ("latency-ms", "260..290")] {
+        run.set(key, value).unwrap();
+    }
+    let mut session = run.open().unwrap();
     play_ms(&mut session, 90_000);
     assert_eq!(callout_title(&session), "The rumor died out.");
     let rounds = |session: &Session| headline_values(session)[1].parse::<u64>().unwrap();

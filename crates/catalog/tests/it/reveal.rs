@@ -3,7 +3,6 @@
 use render::layout::reveal::{Part, Reveal};
 use render::{Arranger, Viewport, draw};
 use serde_json::{Value, json};
-use session::Run;
 use tours::{Player, StepStatus, Tour};
 
 use crate::systems::entries;
@@ -133,8 +132,9 @@ fn the_schema_and_the_manual_list_every_part() {
 #[test]
 fn every_lab_can_hide_any_part() {
     for entry in entries() {
-        let mut session = Run::of_showcase(entry).unwrap().open().unwrap();
-        session.seek(entry.info.showcase.still_us);
+        let (run, time_us) = crate::pictures::starter_moment(entry);
+        let mut session = run.open().unwrap();
+        session.seek(time_us);
         let (whole, mut arranger) = (session.stage(), Arranger::default());
         let mut figures = |shows: &dyn Fn(Part) -> bool| {
             let (mut reveal, mut stage) = (Reveal::nothing(), whole.clone());

@@ -50,7 +50,11 @@ fn idle_writers_and_stranded_subscribers_are_not_green() {
     for (lab, down, start) in
         [("cqrs", &["n1"][..], "New commands may fail"), ("pub-sub", &["c1", "c2"], "A subscriber is missing orders")]
     {
-        let mut session = session::Run::of_opening(entry(lab)).unwrap().open().unwrap();
+        let mut run = session::Run::of_opening(entry(lab)).unwrap();
+        for (key, value) in run.entry.info.guide.holds_back {
+            run.set(key, value).unwrap();
+        }
+        let mut session = run.open().unwrap();
         session.execute_all(&session.goal().actions[0].1).unwrap();
         session.seek(5_000_000);
         for node in down {

@@ -157,7 +157,7 @@ fn unreached_settings(base: &Run) -> BTreeSet<&'static str> {
     let runs: Vec<Run> = (0..DRAWS).map(|seed| search::with_random_settings(base, seed)).collect();
     let mut unreached = BTreeSet::new();
 
-    for param in base.entry.info.params {
+    for param in base.entry.info.params.iter().filter(|param| !param.is_display_option) {
         let wanted = match param.shape {
             Shape::Choice(_) => (param.min..=param.max).collect(),
             _ => vec![param.min, param.max],
@@ -230,7 +230,7 @@ fn an_unlisted_or_stale_exclusion_is_reported() {
 #[test]
 fn labs_with_sites_are_swept_with_them() {
     for entry in entries() {
-        let Some(info) = entry.info.sites else { continue };
+        let Some(info) = entry.info.capabilities.sites else { continue };
         let runs: Vec<Run> = (0..200).map(|seed| search::with_random_settings(&Run::of_entry(entry), seed)).collect();
 
         assert!(runs.iter().any(|run| !run.sites().is_empty()), "{}", entry.info.id);

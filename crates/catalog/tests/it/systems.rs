@@ -159,7 +159,7 @@ fn lacks(entry: &'static Entry, folder: &Path) -> Vec<String> {
     let tested = sources_with_shared(folder).iter().any(|text| text.contains("#[test]"));
     need(tested, "the lab has no tests: add a `#[test]` to tests.rs or lab/tests.rs");
     // A lab with an editor shows the user's text in place of its own code.
-    let editor = [LensKind::Script, LensKind::System].into_iter().find(|kind| info.lenses.contains(kind));
+    let editor = [LensKind::Script, LensKind::System].into_iter().find(|kind| info.capabilities.lenses.contains(kind));
     let source = editor.unwrap_or(LensKind::Code);
     for kind in [
         LensKind::Checks,
@@ -170,12 +170,15 @@ fn lacks(entry: &'static Entry, folder: &Path) -> Vec<String> {
         source,
         LensKind::Story,
     ] {
-        need(info.lenses.contains(&kind), &format!("`lenses` must include {}", kind.id()));
+        need(info.capabilities.lenses.contains(&kind), &format!("`lenses` must include {}", kind.id()));
     }
-    need(!info.opening_lenses.is_empty(), "`opening_lenses` needs at least one lens");
+    need(!info.opening.lenses.is_empty(), "`opening_lenses` needs at least one lens");
     need(!info.metrics.is_empty(), "`metrics` needs at least one metric");
     need(!info.ops.is_empty(), "`ops` needs at least one operation");
-    need(!info.summary.is_empty() && !info.prompt.0.is_empty(), "`summary` and `prompt` must not be empty");
+    need(
+        !info.listing.summary.is_empty() && !info.guide.prompt.0.is_empty(),
+        "`summary` and `prompt` must not be empty",
+    );
     lacks
 }
 

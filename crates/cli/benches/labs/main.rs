@@ -4,6 +4,7 @@
 mod checker;
 mod figures;
 mod ledger;
+mod logs;
 #[path = "../../../sim/benches/common/measure.rs"]
 mod measure;
 mod system;
@@ -29,6 +30,7 @@ fn main() {
         "checker" => checker::bench(),
         "figures" => return figures::bench(),
         "ledger" => return ledger::bench(),
+        "logs" => return logs::bench(),
         "system" => return system::bench(),
         "transactions" => return transactions::bench(path),
         "memory" => json!([memory()]),

@@ -123,7 +123,7 @@ pub fn run(args: &Args, matches: &ArgMatches, out: &mut Output) -> Result<u8, Fa
         args::refuse(matches, "explore --single-faults", &refused)?;
         let options = RunOptions { lab: args.options.clone(), ..RunOptions::default() };
         let run = options.run(&args.lab, Policy::Play)?;
-        if run.sites().is_empty() && run.entry.info.sites.is_none() {
+        if run.sites().is_empty() && run.entry.info.capabilities.sites.is_none() {
             warnings::before_search(&run)?;
             single_faults::search(args, &run, seeds, out)
         } else {

@@ -70,9 +70,9 @@ fn print_all(out: &mut impl Write) -> io::Result<()> {
 
 fn print_lab(entry: &Entry, out: &mut impl Write) -> io::Result<()> {
     let lab = entry.info;
-    writeln!(out, "{}  {}\n{}", style(lab.id).cyan().bold(), style(lab.title).bold(), lab.summary)?;
-    if !lab.aliases.is_empty() {
-        writeln!(out, "Also called {}.", lab.aliases.join(", "))?;
+    writeln!(out, "{}  {}\n{}", style(lab.id).cyan().bold(), style(lab.title).bold(), lab.listing.summary)?;
+    if !lab.listing.aliases.is_empty() {
+        writeln!(out, "Also called {}.", lab.listing.aliases.join(", "))?;
     }
     if let Some(limits) = catalog::model_limits(lab.id) {
         writeln!(out, "\n{} {}", style("Tolerates:").bold(), limits.tolerates)?;
@@ -86,10 +86,11 @@ fn print_lab(entry: &Entry, out: &mut impl Write) -> io::Result<()> {
         (variant.id.to_owned(), text + &describe_overrides(lab, variant))
     });
     print_table("Variants (--variant)", variants, out)?;
-    let identifiers = lab.identifiers.map(|info| (format!("{IDENTIFIERS_KEY}=N,N,…"), info.title.to_owned()));
+    let identifiers =
+        lab.capabilities.identifiers.map(|info| (format!("{IDENTIFIERS_KEY}=N,N,…"), info.title.to_owned()));
     let settings = lab.params.iter().map(describe_setting).chain(identifiers);
     print_table("Settings (--set), with their defaults", settings, out)?;
-    print_table("Aliases that select an algorithm", lab.alias_settings.iter().map(describe_alias), out)?;
+    print_table("Aliases that select an algorithm", lab.listing.alias_settings.iter().map(describe_alias), out)?;
     print_table("Operations (--commands)", lab.ops.iter().map(|op| (op.form(), op.title.to_owned())), out)?;
     let tours = catalog::catalog().tours_of(lab.id).map(|tour| (tour.id.to_owned(), tour.title.to_owned()));
     print_table("Tours (netsplit tour)", tours, out)?;

@@ -93,7 +93,7 @@ fn subject(info: &'static LabInfo, lens: &str, stage: Picture) -> Result<Subject
 }
 
 fn picture_of(tour: &Tour) -> Picture {
-    tour.steps[0].reveal.picture(tour.run().entry.info.picture)
+    tour.steps[0].reveal.picture(tour.run().entry.info.opening.picture)
 }
 
 /// The file format of a picture.
@@ -430,7 +430,7 @@ impl Renderer {
             }
         };
         let info = session.run_as_opened().entry.info;
-        let lens = args.lens(info, session.reveal().picture(info.picture))?;
+        let lens = args.lens(info, session.reveal().picture(info.opening.picture))?;
 
         if args.scale.is_some() && matches!(args.content(), Content::Svg | Content::Json) {
             return Err(Failure::input("--scale: applies only to PNG and GIF output"));

@@ -140,7 +140,7 @@ fn check(tour: &Tour, plan: &Plan, out: &mut impl Write) -> Result<(), Failure> 
     Ok(())
 }
 
-/// A scenario starts from the lab's opening, which differs from its defaults. So may its variant's settings.
+/// A scenario's settings differ from the lab's defaults. So may its variant's settings.
 fn print_settings(run: &Run, out: &mut impl Write) -> Result<(), Failure> {
     let describe = |param: &ParamInfo| {
         let value = run.settings.get(run.variant.overrides, param);

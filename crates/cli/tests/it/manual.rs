@@ -85,7 +85,7 @@ fn the_lab_index_is_current() {
             let variants = code_list(lab.variants[1..].iter().map(|variant| variant.id));
             let tours = code_list(catalog.tours_of(lab.id).map(|tour| tour.id));
             let name = format!("[{}](../{}) (`{}`)", lab.title, readme(lab.id), lab.id);
-            text += &format!("| {name} | {} | {variants} | {tours} |\n", lab.summary);
+            text += &format!("| {name} | {} | {variants} | {tours} |\n", lab.listing.summary);
         }
     }
     assert_current("docs/LABS.md", &text);

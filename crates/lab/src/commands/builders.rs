@@ -1,4 +1,4 @@
-//! Typed commands for a lab's buttons, showcase and tests: `cmd::crash("n2")`, `cmd::request(cmd::LEADER, Op::Resign)`.
+//! Typed commands for a lab's buttons and tests: `cmd::crash("n2")`, `cmd::request(cmd::LEADER, Op::Resign)`.
 //!
 //! A [`LabCommand`] refers to nodes by name or by role, so it is written before a cluster exists and resolved against one
 //! when it is used.

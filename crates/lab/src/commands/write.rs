@@ -33,6 +33,7 @@ pub fn is_called<Op: Named>(command: &Command<Op>, name: &str) -> bool {
 }
 
 /// Writes a command without a time.
+#[warn(clippy::wildcard_enum_match_arm)]
 pub fn write_command<Op>(command: &Command<Op>, names: &Names, schema: Schema, op: impl Fn(&Op) -> Value) -> Value {
     let mut value = json!({"do": command.name()});
     match *command {
@@ -92,6 +93,7 @@ pub fn write_command<Op>(command: &Command<Op>, names: &Names, schema: Schema, o
             value["x"] = x.into();
             value["y"] = y.into();
         }
+        _ => unreachable!("clippy reports a command that is missing here"),
     }
     value
 }

@@ -10,7 +10,7 @@
 //! - `serves_part` says that some work must succeed despite a cause. In `sharding` and `load-balancing`, a faulty
 //!   server does not excuse an outage while enough requests go to the others.
 //! - A lab that sets `STORES_DATA` also counts `lost_writes`, and `Lab::damage` names any other harm.
-//! - `LabInfo::background_work` warns of delayed work outside the ledger.
+//! - `Capabilities::background_work` warns of delayed work outside the ledger.
 //!
 //! A lab has no window of its own. Take rates and latencies from `ledger.recent()`, and record other events in
 //! `Samples`; read both with `context.window()`. Tests compare the numbers that tours and captions quote with the

@@ -45,7 +45,11 @@ pub const fn range(
     (min, max): (u64, u64),
     unit: &'static str,
 ) -> ParamInfo {
-    ParamInfo { key, title, shape: Shape::Range, default: Setting { low, high }, min, max, unit, live: false }
+    ParamInfo {
+        shape: Shape::Range,
+        default: Setting { low, high },
+        ..crate::input::params::number(key, title, low, (min, max), unit)
+    }
 }
 
 /// Makes a parameter changeable while the cluster runs.

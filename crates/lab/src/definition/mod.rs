@@ -46,6 +46,7 @@ use crate::definition::link::LinkContext;
 #[cfg(doc)]
 use crate::info::LabInfo;
 pub use crate::info::RunConfig;
+use crate::info::display_options::DisplayOptions;
 use crate::input::names::Names;
 use crate::narration::Narration;
 
@@ -59,6 +60,8 @@ pub struct LabContext<'a, L: Lab> {
     pub ledger: &'a ClientLedger,
     /// The node names.
     pub names: &'a Names,
+    /// The options that change only the picture.
+    pub display: &'a DisplayOptions,
 }
 
 impl<L: Lab> LabContext<'_, L> {
@@ -126,8 +129,8 @@ pub trait Lab: Sized + 'static {
     /// The values of [`LabInfo::metrics`], in that order: see [`sim::Metrics`]. `now_us` may be after the latest step.
     fn metrics(oracle: &Self::Oracle, ledger: &ClientLedger, now_us: u64) -> Vec<u64>;
 
-    /// Returns the time at which the lab opens, in µs, given the world at time 0.
-    fn opening_us(_world: &World<Self::Protocol>) -> u64 {
+    /// Returns the time at which the lab opens, in µs, given the run at time 0.
+    fn opening_us(_context: LabContext<'_, Self>) -> u64 {
         0
     }
 
@@ -159,7 +162,7 @@ pub trait Lab: Sized + 'static {
         true
     }
 
-    /// Builds the pane with this id, one of those listed in [`LabInfo::lenses`].
+    /// Builds the pane with this id, one of those listed in [`Capabilities::lenses`](crate::info::Capabilities::lenses).
     fn pane(_id: &str, _context: LabContext<'_, Self>, _query: &PaneQuery) -> Pane {
         Pane::default()
     }

@@ -161,7 +161,7 @@ impl Sources<'_> {
     }
 
     fn leader(&self, card: &Card) -> Option<Finding> {
-        let role = self.info.roles?.holder;
+        let role = self.info.capabilities.roles?.holder;
         let node = NodeId(card.node as u32);
         let name = self.names.of(node);
         card.in_charge.then(|| {

@@ -22,7 +22,7 @@ pub(crate) struct NodeSources<'a> {
     pub peers: Vec<NodeId>,
     /// What it is for.
     pub purpose: Option<&'static str>,
-    /// See [`LabInfo::forgets_on_restart`](crate::LabInfo::forgets_on_restart).
+    /// See [`Capabilities::forgets_on_restart`](crate::info::Capabilities::forgets_on_restart).
     pub forgets: bool,
 }
 

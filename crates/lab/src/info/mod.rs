@@ -3,6 +3,7 @@
 //! [`LabInfo`] is the root, and a [`RunConfig`] adds a run's variant and settings to it. [`hints`] are the guide, and each waits
 //! for a [`predicate`]. [`purposes`] say what its parts are for. [`scenario`] has its words in scenarios, and [`pace`] its display times.
 
+pub mod display_options;
 pub mod hints;
 pub mod pace;
 pub mod predicate;
@@ -19,7 +20,6 @@ use view::{PaneInfo, Picture};
 pub use run_config::RunConfig;
 
 use crate::commands::Schema;
-use crate::commands::builders::TimedCommand;
 use crate::commands::ops::OpInfo;
 use crate::info::hints::{Action, Hint};
 use crate::info::purposes::Purpose;
@@ -38,9 +38,6 @@ use crate::input::sites::SiteProbe;
 ///   that with [`VariantInfo::with_flaw`].
 /// - Restrict an operation with `.sent_to(&["n1"])` and `at_most`. Other nodes then never get it. Mark a harmful one
 ///   with `.fault()`, so that it counts against a challenge's budget.
-/// - `hints` lead on from the first action, and need a way through them in `crates/catalog/tests/it/goals.rs`. Any
-///   command that a hint does not offer or list with `allowing` leads to free play. `within_ms` gives a slow hint more
-///   time.
 #[derive(Clone, Copy, Debug)]
 pub struct LabInfo {
     /// Stable kebab-case identifier.
@@ -49,17 +46,51 @@ pub struct LabInfo {
     /// revision that recorded it.
     pub revision: u64,
     pub title: &'static str,
-    /// Alternative kebab-case names, accepted wherever the id is.
-    pub aliases: &'static [&'static str],
-    /// The aliases that name one of the lab's algorithms, each with the settings that select it, as key and value text.
-    pub alias_settings: &'static [(&'static str, Pairs)],
+    /// Its entry in the catalog and in search.
+    pub listing: ListingInfo,
+    /// The variants: `correct` first, then the classic bugs.
+    pub variants: &'static [VariantInfo],
+    pub params: &'static [ParamInfo],
+    /// The operations that clients can request.
+    pub ops: &'static [OpInfo],
+    /// The names of the metrics that a run reports.
+    pub metrics: &'static [&'static str],
+    /// The prompt and hints that lead a new user.
+    pub guide: GuideInfo,
+    /// Its first screen, on the page and in embeds.
+    pub opening: OpeningInfo,
+    /// Its set-up and words in scenarios.
+    pub scenario: ScenarioInfo,
+    /// The features that only some labs have.
+    pub capabilities: Capabilities,
+}
+
+/// A lab's entry in the catalog and in search.
+#[derive(Clone, Copy, Debug)]
+pub struct ListingInfo {
     /// The title of the lab's family.
     pub family: &'static str,
     /// A one-sentence description.
     pub summary: &'static str,
     /// Search keywords: related concepts and products.
     pub topics: &'static [&'static str],
-    /// The opening prompt for a new user: a heading and a sentence or two.
+    /// Alternative kebab-case names, accepted wherever the id is.
+    pub aliases: &'static [&'static str],
+    /// The aliases that name one of the lab's algorithms, each with the settings that select it, as key and value text.
+    pub alias_settings: &'static [(&'static str, Pairs)],
+}
+
+impl ListingInfo {
+    pub const DEFAULT: Self = Self { family: "", summary: "", topics: &[], aliases: &[], alias_settings: &[] };
+}
+
+/// The guide that leads a new user through a lab.
+///
+/// `hints` lead on from the first action, and need a way through them in `crates/catalog/tests/it/goals.rs`. Any command that a
+/// hint does not offer or list with `allowing` leads to free play. `within_ms` gives a slow hint more time.
+#[derive(Clone, Copy, Debug)]
+pub struct GuideInfo {
+    /// The opening prompt: a heading and a sentence or two.
     pub prompt: (&'static str, &'static str),
     /// The prompt's buttons: at most two.
     pub actions: &'static [Action],
@@ -71,52 +102,83 @@ pub struct LabInfo {
     pub purposes: &'static [Purpose],
     /// The button that gives an idle lab something to do, so that a move can show its effect.
     pub workload: Option<Action>,
-    /// The variants: `correct` first, then the classic bugs.
-    pub variants: &'static [VariantInfo],
-    pub params: &'static [ParamInfo],
+    /// The settings that the opening holds back for the guide, such as the traffic. A bug has no guide, so it gets these values.
+    pub holds_back: Pairs,
+}
+
+impl GuideInfo {
+    pub const DEFAULT: Self = Self {
+        prompt: ("", ""),
+        actions: &[],
+        hints: &[],
+        prompt_allows: &[],
+        purposes: &[],
+        workload: None,
+        holds_back: &[],
+    };
+}
+
+/// A lab's first screen. It is free to change: a run stores its settings, and scenarios have [their own](ScenarioInfo::settings).
+#[derive(Clone, Copy, Debug)]
+pub struct OpeningInfo {
+    /// The settings that suit the guide better than the defaults do, as key and value text.
+    pub settings: Pairs,
+    /// The names of n1, n2 and so on, including servers that are added later. An address that describes a run keeps the ids.
+    pub names: &'static [&'static str],
+    /// The default playback speed, in simulated seconds per real second.
+    pub speed: f64,
+    /// The stage's view.
+    pub picture: Picture,
+    /// The lenses that the panel opens with.
+    pub lenses: &'static [LensKind],
+}
+
+impl OpeningInfo {
+    pub const DEFAULT: Self =
+        Self { settings: &[], names: &[], speed: 1.0, picture: Picture::Network, lenses: &[LensKind::Checks] };
+}
+
+/// The features that only some labs have.
+#[derive(Clone, Copy, Debug)]
+pub struct Capabilities {
+    /// The available lenses, in display order: see [`lenses!`](crate::lenses).
+    pub lenses: &'static [LensKind],
+    /// The names of the leadership roles, if the lab has a leader.
+    pub roles: Option<&'static Roles>,
     /// The setting `identifiers`, if the algorithm tells its nodes apart by numbers.
     pub identifiers: Option<&'static IdentifierInfo>,
-    /// Settings, as key and value text, that the page applies when it opens the lab without a requested variant. They
-    /// give a better first scene than the defaults. The run stores them explicitly, so existing links and recordings
-    /// keep their meaning.
-    pub opens_with: &'static [(&'static str, &'static str)],
-    /// Further settings for a *plain opening*: the full page, with an address that describes no run of its own. They hold back
-    /// what the guide is about to show. Embeds, links and tours do not get them, because their authors' prose relies on the run.
-    pub plain_settings: &'static [(&'static str, &'static str)],
-    /// The custom names of n1, n2 and so on in a plain opening, including servers that are added later.
-    pub plain_names: &'static [&'static str],
-    /// The lab's set-up in scenarios.
-    pub scenario: ScenarioInfo,
     /// The state that a run can give its nodes, if any.
     pub given: Option<&'static GivenInfo>,
     /// The lab's part in runs that place servers and keys on a ring, if it takes such positions.
     pub positions: Option<&'static PositionInfo>,
     /// The lab's part in runs with sites, if it takes any.
     pub sites: Option<&'static SiteInfo>,
-    /// Whether a restarted machine is a new process with no knowledge of its past.
-    pub forgets_on_restart: bool,
-    /// The operations that clients can request.
-    pub ops: &'static [OpInfo],
-    /// The names of the metrics that a run reports.
-    pub metrics: &'static [&'static str],
-    /// A liveness property of work outside the client ledger, such as a subscriber's, and the summary's warning while it is suspended.
-    pub background_work: Option<(check::Property, &'static str)>,
-    /// The wall clocks' reading at the start of a run, in µs. Readings are unsigned, so this limits how far back a clock can be set.
-    pub wall_at_start_us: u64,
-    /// The default playback speed, in simulated seconds per real second.
-    pub speed: f64,
-    /// The names of the leadership roles, or `None` if the lab has none.
-    pub roles: Option<&'static Roles>,
-    /// The initial stage view.
-    pub picture: Picture,
-    /// The animation on the lab's card.
-    pub showcase: Showcase,
-    /// The available lenses, in display order.
-    pub lenses: &'static [LensKind],
-    /// The lenses that are open initially.
-    pub opening_lenses: &'static [LensKind],
     /// The file that the lab can export, if any. [`Lab::query`](crate::definition::Lab::query) gets this value, and returns a `String`.
     pub export: Option<ExportInfo>,
+    /// A liveness property of work outside the client ledger, such as a subscriber's, and the summary's warning while it is suspended.
+    pub background_work: Option<(check::Property, &'static str)>,
+    /// Whether a restarted machine is a new process with no knowledge of its past.
+    pub forgets_on_restart: bool,
+    /// The wall clocks' reading at the start of a run, in µs. Readings are unsigned, so this limits how far back a clock can be set.
+    pub wall_at_start_us: u64,
+    /// The time at which a replay of a recorded test ends, in µs. It is 0 in a simulation.
+    pub recorded_until_us: u64,
+}
+
+impl Capabilities {
+    pub const DEFAULT: Self = Self {
+        lenses: crate::lenses![],
+        roles: None,
+        identifiers: None,
+        given: None,
+        positions: None,
+        sites: None,
+        export: None,
+        background_work: None,
+        forgets_on_restart: false,
+        wall_at_start_us: 0,
+        recorded_until_us: 0,
+    };
 }
 
 /// A file of a lab's data, in a format that other tools read.
@@ -171,22 +233,6 @@ pub struct Roles {
     pub turning: &'static str,
 }
 
-/// A short, looping excerpt of a run that shows the lab's main idea.
-#[derive(Clone, Copy, Debug)]
-pub struct Showcase {
-    /// Builds the run's commands, in time order. The run uses the `correct` variant and seed 1. Without commands, it is the
-    /// run that the lab opens with.
-    pub commands: fn() -> Vec<TimedCommand>,
-    /// The start of the excerpt, in simulated µs.
-    pub from_us: u64,
-    /// The end of the excerpt, in simulated µs.
-    pub until_us: u64,
-    /// The time of the still frame shown when there is no animation, in simulated µs.
-    pub still_us: u64,
-    /// Simulated seconds per real second.
-    pub speed: f64,
-}
-
 impl LabInfo {
     /// Whether the lab's nodes send messages, which is so if a setting or a system gives their latency.
     #[must_use]
@@ -197,13 +243,13 @@ impl LabInfo {
     /// Whether the lab's nodes run a script that the user can replace.
     #[must_use]
     pub fn takes_script(&self) -> bool {
-        self.lenses.iter().any(|lens| matches!(lens, LensKind::Script))
+        self.capabilities.lenses.iter().any(|lens| matches!(lens, LensKind::Script))
     }
 
     /// Whether the lab simulates a system that the user can replace.
     #[must_use]
     pub fn takes_system(&self) -> bool {
-        self.lenses.iter().any(|lens| matches!(lens, LensKind::System))
+        self.capabilities.lenses.iter().any(|lens| matches!(lens, LensKind::System))
     }
 
     /// Defaults for the fields that a lab leaves out: `..LabInfo::BASE`.
@@ -211,45 +257,22 @@ impl LabInfo {
         id: "",
         revision: 1,
         title: "",
-        aliases: &[],
-        alias_settings: &[],
-        family: "",
-        summary: "",
-        topics: &[],
-        prompt: ("", ""),
-        actions: &[],
-        hints: &[],
-        prompt_allows: &[],
-        purposes: &[],
-        workload: None,
+        listing: ListingInfo::DEFAULT,
         variants: &[],
         params: &[],
-        identifiers: None,
-        given: None,
-        positions: None,
-        sites: None,
-        opens_with: &[],
-        plain_settings: &[],
-        plain_names: &[],
-        scenario: ScenarioInfo::DEFAULT,
-        forgets_on_restart: false,
         ops: &[],
         metrics: &[],
-        speed: 1.0,
-        roles: None,
-        picture: Picture::Network,
-        showcase: Showcase { commands: Vec::new, from_us: 0, until_us: 1_000_000, still_us: 0, speed: 1.0 },
-        lenses: crate::lenses![],
-        opening_lenses: &[LensKind::Checks],
-        export: None,
-        background_work: None,
-        wall_at_start_us: 0,
+        guide: GuideInfo::DEFAULT,
+        opening: OpeningInfo::DEFAULT,
+        scenario: ScenarioInfo::DEFAULT,
+        capabilities: Capabilities::DEFAULT,
     };
 
     /// Returns the lab's card, with [`Card::mistakes`] left empty.
     #[must_use]
     pub const fn card(&self) -> Card {
-        let Self { id, title, aliases, family, summary, topics, variants, .. } = *self;
+        let Self { id, title, variants, .. } = *self;
+        let ListingInfo { family, summary, topics, aliases, .. } = self.listing;
         let mut bugs = 0;
         let mut at = 0;
         while at < variants.len() {
@@ -286,7 +309,7 @@ impl LabInfo {
 
     /// Returns the panes among the lab's lenses.
     pub fn panes(&self) -> impl Iterator<Item = &'static PaneInfo> {
-        self.lenses.iter().filter_map(|kind| match kind {
+        self.capabilities.lenses.iter().filter_map(|kind| match kind {
             LensKind::Pane(info) => Some(*info),
             _ => None,
         })
@@ -295,7 +318,7 @@ impl LabInfo {
     /// Finds a lens by id, among the lab's own and all built-in lenses.
     #[must_use]
     pub fn lens(&self, id: &str) -> Option<LensKind> {
-        self.lenses.iter().copied().find(|kind| kind.id() == id).or_else(|| LensKind::parse(id))
+        self.capabilities.lenses.iter().copied().find(|kind| kind.id() == id).or_else(|| LensKind::parse(id))
     }
 
     pub fn variant(&'static self, id: &str) -> Result<&'static VariantInfo, InputError> {

@@ -17,7 +17,7 @@ impl Pace {
     /// The pace of a lab at its default speed.
     #[must_use]
     pub const fn of(info: &LabInfo) -> Self {
-        let second_us = (info.speed * 1e6) as u64;
+        let second_us = (info.opening.speed * 1e6) as u64;
         Self { callout_us: 3 * second_us, key_moment_us: 3 * second_us / 10, window_us: 4 * second_us }
     }
 }

@@ -3,7 +3,7 @@
 //! A purpose is help for a selected node or a control, and the reason in an answer for which the lab has no finding. It is static,
 //! so each of its sentences must be true in every state of a run.
 //!
-//! A lab lists them in `LabInfo::purposes`:
+//! A lab lists them in `GuideInfo::purposes`:
 //!
 //! ```text
 //! const PURPOSES: &[Purpose] = &[
@@ -17,7 +17,7 @@
 //! - Both sentences must be true under every setting and variant. Use no node ids, and no numbers that a setting can
 //!   change.
 //! - The first purpose that matches counts.
-//! - A lab that is idle until the reader acts sets `LabInfo::workload` to harmless work, which an answer without a
+//! - A lab that is idle until the reader acts sets `GuideInfo::workload` to harmless work, which an answer without a
 //!   result then offers.
 //!
 //! The player's test `labs::purposes` fails if a role, a link or a live setting has no purpose, or if the caption after
@@ -68,7 +68,7 @@ pub enum LabPart {
 /// The way to show the effect of a move that has had none so far.
 #[derive(Clone, Copy, Debug)]
 pub enum Demo {
-    /// The lab's [`workload`](LabInfo::workload), if no client is busy.
+    /// The lab's [`workload`](super::GuideInfo::workload), if no client is busy.
     Workload,
     Action(Action),
     /// The run so far, with the setting in force from its start.
@@ -171,7 +171,7 @@ impl LabInfo {
     #[must_use]
     pub fn role_purpose(&self, node: NodeRole<'_>) -> Option<&'static Purpose> {
         let node = self.without_users_name(node);
-        self.purposes.iter().find(|purpose| matches!(purpose.part, LabPart::Role(role) if node.matches(role)))
+        self.guide.purposes.iter().find(|purpose| matches!(purpose.part, LabPart::Role(role) if node.matches(role)))
     }
 
     /// The first purpose that applies to the link between two nodes.
@@ -179,7 +179,7 @@ impl LabInfo {
     pub fn link_purpose(&self, one: NodeRole<'_>, other: NodeRole<'_>) -> Option<&'static Purpose> {
         let one = self.without_users_name(one);
         let other = self.without_users_name(other);
-        self.purposes.iter().find(|purpose| match purpose.part {
+        self.guide.purposes.iter().find(|purpose| match purpose.part {
             LabPart::Link(a, b) => one.matches(a) && other.matches(b) || one.matches(b) && other.matches(a),
             LabPart::Role(_) | LabPart::Setting(_) => false,
         })
@@ -189,7 +189,7 @@ impl LabInfo {
     #[must_use]
     pub fn setting_purpose(&self, key: ParamKey) -> Option<&'static Purpose> {
         let is_wanted = |purpose: &&Purpose| matches!(purpose.part, LabPart::Setting(own) if ParamKey::of(own) == key);
-        self.purposes.iter().chain(&COMMON).find(is_wanted)
+        self.guide.purposes.iter().chain(&COMMON).find(is_wanted)
     }
 
     /// The help for a setting: its purpose, or else its title.

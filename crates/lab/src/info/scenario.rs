@@ -13,9 +13,14 @@ use crate::clients::Completion;
 /// A table of texts.
 pub type Pairs = &'static [(&'static str, &'static str)];
 
-/// How a scenario sets a lab up, and the lab's own words. It starts from the lab's [opening](crate::info::LabInfo::opens_with).
+/// How a scenario sets a lab up, and the lab's own words.
 #[derive(Clone, Copy, Debug)]
 pub struct ScenarioInfo {
+    /// The settings in which every scenario differs from the defaults, as key and value text. Those of the [traffic](Self::traffic)
+    /// apply once it is on. Stored scenarios depend on them, and on `speed`.
+    pub settings: Pairs,
+    /// The pace of a story, in simulated seconds per real second. Its pauses and its patience are measured in it.
+    pub speed: f64,
     /// The parameter that the number of names sets, if the lab has it.
     pub size: &'static str,
     /// The parameters that default to a majority of that number.
@@ -34,8 +39,6 @@ pub struct ScenarioInfo {
     pub traffic: &'static [&'static str],
     /// Whether the traffic stays on in a story that makes no request of its own.
     pub needs_load: bool,
-    /// Further settings, as key and value text.
-    pub settings: Pairs,
     /// Other words for settings, each with its key.
     pub setting_words: Pairs,
     /// Other ways to request operations. The first that fits a line applies.
@@ -67,6 +70,8 @@ pub struct ScenarioInfo {
 impl ScenarioInfo {
     /// For a lab whose servers are counted by `nodes`, and whose traffic stays on.
     pub const DEFAULT: Self = Self {
+        settings: &[],
+        speed: 1.0,
         size: "nodes",
         majorities: &[],
         named: "",
@@ -76,7 +81,6 @@ impl ScenarioInfo {
         aliases: &[],
         traffic: &[],
         needs_load: false,
-        settings: &[],
         setting_words: &[],
         phrases: &[],
         round_us: 0,
@@ -91,6 +95,12 @@ impl ScenarioInfo {
         neutral_words: &[],
         store: None,
     };
+
+    /// The simulated time that passes in one second of a story, in µs.
+    #[must_use]
+    pub const fn second_us(&self) -> u64 {
+        (self.speed * 1e6) as u64
+    }
 }
 
 /// Verbs for an operation.

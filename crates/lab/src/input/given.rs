@@ -3,7 +3,7 @@
 //! A lab declares its [`GivenField`]s. A run gives a node a list of whole numbers for each, and the lab's `setup` turns them
 //! into the protocol's configuration, from which [`sim::Protocol::initial_writes`] fills the disks.
 //!
-//! To take given state, list the fields in `LabInfo::given`. The lab `paxos` has a small example, in `lab/given.rs`.
+//! To take given state, list the fields in `Capabilities::given`. The lab `paxos` has a small example, in `lab/given.rs`.
 
 use serde_json::{Map, Value};
 use sim::NodeId;

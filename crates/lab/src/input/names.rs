@@ -6,7 +6,7 @@ use sim::NodeId;
 
 use crate::input::error::InputError;
 
-/// Names for servers without roles, short enough to fit into a circle. See [`LabInfo::plain_names`](crate::info::LabInfo::plain_names).
+/// Names for servers without roles, short enough to fit into a circle. See [`OpeningInfo::names`](crate::info::OpeningInfo::names).
 pub const CITIES: &[&str] = &[
     "Paris", "Lima", "Tokyo", "Oslo", "Rome", "Cairo", "Delhi", "Seoul", "Quito", "Perth", "Lagos", "Bern", "Dubai",
     "Kyiv", "Hanoi", "Riga",

@@ -43,13 +43,25 @@ pub struct ParamInfo {
     pub unit: &'static str,
     /// Whether it can be changed during a run.
     pub live: bool,
+    /// Whether it is a [display option](crate::info::display_options), which changes only the picture.
+    pub is_display_option: bool,
 }
 
 /// Converts a parameter declared on a configuration field: `param(Config::TIMEOUT_MS)`.
 #[must_use]
 pub const fn param(spec: ParamSpec) -> ParamInfo {
     let ParamSpec { key, title, kind, default: (low, high), bounds: (min, max), unit, live } = spec;
-    ParamInfo { key, title, shape: kind, default: Setting { low, high }, min, max, unit, live }
+    ParamInfo {
+        key,
+        title,
+        shape: kind,
+        default: Setting { low, high },
+        min,
+        max,
+        unit,
+        live,
+        is_display_option: false,
+    }
 }
 
 impl From<ParamInfo> for ParamKey {
@@ -66,14 +78,23 @@ pub const fn number(
     (min, max): (u64, u64),
     unit: &'static str,
 ) -> ParamInfo {
-    ParamInfo { key, title, shape: Shape::Number, default: Setting::number(default), min, max, unit, live: false }
+    ParamInfo {
+        key,
+        title,
+        shape: Shape::Number,
+        default: Setting::number(default),
+        min,
+        max,
+        unit,
+        live: false,
+        is_display_option: false,
+    }
 }
 
 /// Declares an on/off parameter.
 #[must_use]
 pub const fn switch(key: &'static str, title: &'static str, on: bool) -> ParamInfo {
-    let default = Setting::number(on as u64);
-    ParamInfo { key, title, shape: Shape::Switch, default, min: 0, max: 1, unit: "", live: false }
+    ParamInfo { shape: Shape::Switch, ..number(key, title, on as u64, (0, 1), "") }
 }
 
 /// Declares a choice among `(id, title)` pairs. The first is the default.
@@ -84,8 +105,7 @@ pub const fn choice(
     words: &'static [(&'static str, &'static str)],
 ) -> ParamInfo {
     let max = words.len() as u64 - 1;
-    let default = Setting::number(0);
-    ParamInfo { key, title, shape: Shape::Choice(words), default, min: 0, max, unit: "", live: false }
+    ParamInfo { shape: Shape::Choice(words), ..number(key, title, 0, (0, max), "") }
 }
 
 impl ParamInfo {

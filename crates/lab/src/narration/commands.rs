@@ -34,7 +34,7 @@ pub(crate) fn common(
 /// Adds the effect of a command that sets a wall clock back past its earliest reading.
 pub(crate) fn with_stopped_clock(narration: Narration, event: &PlainEvent, time_us: u64, info: &LabInfo) -> Narration {
     let PlainEvent::Command(Command::Clock { offset_us: offset_us @ ..0, .. }) = *event else { return narration };
-    match offset_us.unsigned_abs().saturating_sub(info.wall_at_start_us + time_us) {
+    match offset_us.unsigned_abs().saturating_sub(info.capabilities.wall_at_start_us + time_us) {
         0 => narration,
         stopped_us => narration
             .because(format!("that is before its epoch, so it stands still for {}", view::duration(stopped_us))),
@@ -42,6 +42,7 @@ pub(crate) fn with_stopped_clock(narration: Narration, event: &PlainEvent, time_
 }
 
 /// Narrates a command. Requests are left to the lab.
+#[warn(clippy::wildcard_enum_match_arm)]
 fn command(command: &Command<Value>, outcomes: &[PlainOutcome], names: &Names, info: &LabInfo) -> Option<Narration> {
     let losses = match outcomes.iter().filter(|outcome| matches!(outcome, PlainOutcome::Lost(..))).count() {
         0 => String::new(),
@@ -89,6 +90,7 @@ fn command(command: &Command<Value>, outcomes: &[PlainOutcome], names: &Names, i
         Command::Move { node, .. } => machine(node, "is moved"),
         Command::Restart(node) => machine(node, "restarts from its disk"),
         Command::Request { .. } => return None,
+        _ => unreachable!("clippy reports a command that is missing here"),
     })
 }
 

@@ -24,6 +24,7 @@ pub struct Words {
 
 impl Words {
     /// Describes a command. `message` is the kind of the message that it targets, if known.
+    #[warn(clippy::wildcard_enum_match_arm)]
     pub fn of(command: &Command<Value>, message: Option<&str>, names: &Names, info: &LabInfo) -> Self {
         use MarkKind::{Fault, Repair, Request};
         let name = |node: &NodeId| names.of(*node).to_owned();
@@ -107,6 +108,7 @@ impl Words {
                 (param.map_or("a parameter", ParamInfo::short_title).to_owned(), ["set", "set"], Request)
             }
             Command::Move { node, .. } => (name(node), ["move", "moved"], Request),
+            _ => unreachable!("clippy reports a command that is missing here"),
         };
         Self { object, imperative, participle, rest, kind }
     }

@@ -84,7 +84,7 @@ impl Adherence {
         let machines = names.len() - usize::from(matches!(command, Command::AddNode(_)));
         let current = match progress.hints.iter().zip(&progress.casts).next_back() {
             Some((hint, &cast)) => Step { index, actions: hint.actions, allows: hint.allows, cast, machines },
-            None => Step { index, actions: info.actions, allows: info.prompt_allows, cast, machines },
+            None => Step { index, actions: info.guide.actions, allows: info.guide.prompt_allows, cast, machines },
         };
 
         // A button's first command may trigger the next hint before the others are applied.

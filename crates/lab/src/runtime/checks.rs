@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use check::works::Backlogs;
 use check::{At, Oracle, Status, Verdict};
-use sim::{ClusterConfig, Command, DiskMode, Event, NodeId, Observer, Outcome, Protocol, Record, World};
+use sim::{ClusterConfig, Command, DiskMode, Event, NodeId, Observer, Outcome, ParamKey, Protocol, Record, World};
 
 use crate::clients::{
     CLIENTS_SERVED, Cause, ClientFlow, ClientLedger, ClientState, Faults, Health, Judge, ServiceLimits, ServiceReport,
@@ -17,7 +17,8 @@ use crate::clients::{
 };
 use crate::commands::distance::{CommandRole, Distances};
 use crate::definition::{ClientModel, Lab, LabContext};
-use crate::info::LabInfo;
+use crate::info::RunConfig;
+use crate::info::display_options::DisplayOptions;
 use crate::info::pace::Pace;
 use crate::input::names::Names;
 
@@ -29,6 +30,7 @@ pub struct Checks<L: Lab> {
     ledger: ClientLedger,
     judge: Judge,
     names: check::Names,
+    display: DisplayOptions,
 }
 
 /// The state from which causes are found.
@@ -67,6 +69,7 @@ impl<L: Lab> Clone for Checks<L> {
             ledger: self.ledger.clone(),
             judge: self.judge.clone(),
             names: self.names.clone(),
+            display: self.display.clone(),
             ..*self
         }
     }
@@ -145,7 +148,7 @@ impl<L: Lab> Checks<L> {
     /// Creates the checks for a run that has not started.
     #[must_use]
     pub fn new(
-        info: &LabInfo,
+        run: RunConfig<'_>,
         oracle: L::Oracle,
         names: check::Names,
         config: &<L::Protocol as Protocol>::Config,
@@ -153,7 +156,7 @@ impl<L: Lab> Checks<L> {
     ) -> Self {
         let model = L::Clients::default();
         let limits = model.limits(config, &across_sites(cluster, &L::Protocol::topology(config)));
-        let ledger = ClientLedger::new(limits, Pace::of(info).window_us);
+        let ledger = ClientLedger::new(limits, Pace::of(run.info).window_us);
 
         let sources = Sources {
             oracle,
@@ -170,6 +173,7 @@ impl<L: Lab> Checks<L> {
             ledger,
             judge: Judge::default(),
             names,
+            display: DisplayOptions::of(run),
         }
     }
 
@@ -205,6 +209,11 @@ impl<L: Lab> Checks<L> {
         self.sources.model.observe(record, world, &self.sources.oracle, &mut self.ledger);
     }
 
+    /// Whether a `set` command would change a parameter or a display option.
+    pub(crate) fn would_set(&self, world: &World<L::Protocol>, key: ParamKey, value: (u64, u64)) -> bool {
+        world.would_set(key, value) || self.display.would_set(key, value)
+    }
+
     /// The lengths of the links.
     pub fn distances(&self) -> &Distances {
         &self.sources.distances
@@ -212,7 +221,7 @@ impl<L: Lab> Checks<L> {
 
     /// The view from which the lab builds its displays.
     pub const fn context<'a>(&'a self, world: &'a World<L::Protocol>, names: &'a Names) -> LabContext<'a, L> {
-        LabContext { world, oracle: self.oracle(), ledger: &self.ledger, names }
+        LabContext { world, oracle: self.oracle(), ledger: &self.ledger, names, display: &self.display }
     }
 
     /// The state of the service at the world's time, if the lab has a workload.
@@ -340,6 +349,9 @@ impl<L: Lab> Checks<L> {
     fn observe_for_displays(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
         if let Event::Command(command) = &record.event {
             Rc::make_mut(&mut self.sources.distances).observe(command, world.net());
+        }
+        if let Event::Command(Command::Set { key, value }) = record.event {
+            self.display.set(key, value);
         }
         if matches!(record.event, Event::Command(Command::Set { .. } | Command::Manual(_))) {
             self.ledger.restart_window(record.time_us);

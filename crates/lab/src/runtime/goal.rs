@@ -43,7 +43,7 @@ impl Goal {
 
     /// The step that a run has reached. `now` is the current cast, which the opening prompt uses.
     pub fn of(info: &LabInfo, progress: &Progress, now: Cast, names: &Names) -> Self {
-        let (prompt_title, prompt_text) = info.prompt;
+        let (prompt_title, prompt_text) = info.guide.prompt;
         let mut reached = progress.hints.iter().zip(&progress.casts);
         let titles = reached.clone().map(|(hint, cast)| cast.fill(hint.title, names).unwrap_or_default());
         let mut done: Vec<String> = std::iter::once(prompt_title.to_owned()).chain(titles).collect();
@@ -52,7 +52,7 @@ impl Goal {
         let last = reached.next_back();
         let (text, actions, cast, tour) = match last {
             Some((hint, cast)) => (hint.text, hint.actions, *cast, hint.tour),
-            None => (prompt_text, info.actions, now, ""),
+            None => (prompt_text, info.guide.actions, now, ""),
         };
         let (pressed, watch) = progress.pressed.map_or(("", ""), |action| (action.label, action.watch));
         let text = if watch.is_empty() { text } else { watch };
@@ -86,6 +86,7 @@ fn button_commands(action: &Action, resolver: &Resolver<'_>) -> Option<Vec<Named
 }
 
 /// Replaces the ids in a command by names. Returns `None` if it sets a parameter that the lab does not have.
+#[warn(clippy::wildcard_enum_match_arm)]
 fn named_command(command: Command<ErasedOp>, resolver: &Resolver<'_>) -> Option<NamedCommand> {
     let name = |node: NodeId| resolver.names.of(node).to_owned();
     let names = |nodes: Vec<NodeId>| nodes.into_iter().map(name).collect();
@@ -129,6 +130,7 @@ fn named_command(command: Command<ErasedOp>, resolver: &Resolver<'_>) -> Option<
             NamedCommand::Set { key: param.key, value }
         }
         Command::Move { node, x, y } => NamedCommand::Move { node: name(node), x, y },
+        _ => unreachable!("clippy reports a command that is missing here"),
     })
 }
 
@@ -140,6 +142,7 @@ mod tests {
     use crate::cmd;
     use crate::commands::Roster;
     use crate::definition::helpers::LATENCY;
+    use crate::info::GuideInfo;
     use crate::info::hints::action;
     use crate::input::params::IN_ORDER;
 
@@ -147,23 +150,26 @@ mod tests {
     struct Route(NodeId, Vec<NodeId>, u64, String);
 
     static INFO: LabInfo = LabInfo {
-        actions: &[
-            action("Crash the leader", || vec![cmd::crash(cmd::LEADER)]),
-            action("Everything else", || {
-                vec![
-                    cmd::request("n1", Route(NodeId(1), vec![NodeId(2), NodeId(0)], 7, "x".into())),
-                    cmd::set(LATENCY, 10..=15),
-                    cmd::set(LATENCY, 20),
-                    cmd::set(IN_ORDER, true),
-                    cmd::cut("n2", "n1").one_way(),
-                    cmd::delay("n1", "n3", 40),
-                    cmd::partition(&[&["n1"], &["n2", "n3"]]),
-                    cmd::clock("n2", -5, 100),
-                    cmd::disk("n3", DiskMode::Torn),
-                ]
-            }),
-        ],
         params: &[LATENCY, IN_ORDER],
+        guide: GuideInfo {
+            actions: &[
+                action("Crash the leader", || vec![cmd::crash(cmd::LEADER)]),
+                action("Everything else", || {
+                    vec![
+                        cmd::request("n1", Route(NodeId(1), vec![NodeId(2), NodeId(0)], 7, "x".into())),
+                        cmd::set(LATENCY, 10..=15),
+                        cmd::set(LATENCY, 20),
+                        cmd::set(IN_ORDER, true),
+                        cmd::cut("n2", "n1").one_way(),
+                        cmd::delay("n1", "n3", 40),
+                        cmd::partition(&[&["n1"], &["n2", "n3"]]),
+                        cmd::clock("n2", -5, 100),
+                        cmd::disk("n3", DiskMode::Torn),
+                    ]
+                }),
+            ],
+            ..GuideInfo::DEFAULT
+        },
         ..LabInfo::BASE
     };
 
@@ -190,7 +196,7 @@ mod tests {
         let given: Vec<_> =
             commands.iter().map(|command| command.resolve(&roster, |op| Ok(op.clone())).unwrap()).collect();
         let declared: Vec<_> =
-            (INFO.actions[1].commands)().iter().map(|command| command.resolve(&resolver).unwrap()).collect();
+            (INFO.guide.actions[1].commands)().iter().map(|command| command.resolve(&resolver).unwrap()).collect();
         assert_eq!(given, declared);
     }
 }

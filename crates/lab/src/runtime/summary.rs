@@ -57,7 +57,7 @@ pub struct Damage {
     pub lost_writes: u64,
     /// See [`Lab::damage`](crate::definition::Lab::damage).
     pub other: Option<String>,
-    /// The words for [background work](crate::info::LabInfo::background_work) that is on hold, and the reason.
+    /// The words for [background work](crate::info::Capabilities::background_work) that is on hold, and the reason.
     pub held_up: Option<(&'static str, &'static str)>,
     /// The present faults. Unlike the reason of a suspended check, they name their nodes.
     pub faults: Faults,

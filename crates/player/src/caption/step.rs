@@ -51,7 +51,7 @@ impl GuideStep {
             let faults = view::faults::describe(stage);
             let mut step = words(match &faults {
                 Some(faults) => split_first_sentence(faults),
-                None => (run.entry.info.title, run.entry.info.summary),
+                None => (run.entry.info.title, run.entry.info.listing.summary),
             });
             step.goal.actions = pending_actions(session);
             return step;
@@ -59,7 +59,7 @@ impl GuideStep {
 
         let goal = session.goal();
         if keeps_prompt && !goal.done.is_empty() {
-            return words(run.entry.info.prompt);
+            return words(run.entry.info.guide.prompt);
         }
         let progress = session.progress();
         let has_hints = progress.has_hints() && !is_embedded && run.settings.source.is_none();
@@ -70,8 +70,8 @@ impl GuideStep {
         }
 
         // The prompt's button may be waiting for a leader.
-        let has_button =
-            !goal.actions.is_empty() || goal.count > 0 && goal.done.is_empty() && !run.entry.info.actions.is_empty();
+        let has_button = !goal.actions.is_empty()
+            || goal.count > 0 && goal.done.is_empty() && !run.entry.info.guide.actions.is_empty();
         let is_pending = has_button && goal.pressed.is_empty() && !session.is_free_play();
         // A step with two buttons still has the other to explain. Otherwise its text would ask for what was just done.
         let is_text_current = session.has_watch_text() || goal.actions.len() > 1 && !goal.pressed.is_empty();

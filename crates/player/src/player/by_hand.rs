@@ -81,7 +81,7 @@ impl Player {
         if self.host.prefers_reduced_motion {
             return left_us;
         }
-        (left_us * elapsed_ms / EASING_MS).max(elapsed_ms * 1_000.0 * self.lab().speed).min(left_us)
+        (left_us * elapsed_ms / EASING_MS).max(elapsed_ms * 1_000.0 * self.lab().opening.speed).min(left_us)
     }
 
     /// Pauses a run that is at rest, unless *Deliver all* has another round to deliver.

@@ -86,7 +86,7 @@ impl Player {
 
     pub(super) fn close_explanation(&mut self) {
         if self.explanation.take().is_some() {
-            self.display.picture = self.lab().picture;
+            self.display.picture = self.lab().opening.picture;
         }
     }
 }

@@ -121,7 +121,7 @@ impl Player {
     }
 
     pub(super) fn review_recording(&mut self, time_us: Option<u64>, plays: bool) {
-        self.catch_up(CatchUp::new(self.lab().showcase.until_us, Arrival::Recording { time_us, plays }));
+        self.catch_up(CatchUp::new(self.lab().capabilities.recorded_until_us, Arrival::Recording { time_us, plays }));
     }
 
     /// Finishes a replay in slices.
@@ -135,7 +135,7 @@ impl Player {
             Arrival::Recording { time_us, plays } => {
                 let start_us = time_us.or(self.first.session.violation().map(|violation| violation.time_us));
                 self.seek(start_us.unwrap_or(0));
-                self.playback.stop_at(Some(self.lab().showcase.until_us));
+                self.playback.stop_at(Some(self.lab().capabilities.recorded_until_us));
                 self.play_if(plays && start_us.is_none());
             }
         }

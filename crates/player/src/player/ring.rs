@@ -38,7 +38,7 @@ impl Player {
     /// that built the ring.
     pub(super) fn edited_ring_with(&self, param: &'static ParamInfo, setting: Setting) -> Option<Run> {
         let session = &self.first.session;
-        if self.lab().picture != Picture::Ring || session.applied() == 0 {
+        if self.lab().opening.picture != Picture::Ring || session.applied() == 0 {
             return None;
         }
         let mut run = Run { end: None, ..session.run() };

@@ -37,7 +37,7 @@ impl Player {
 
     /// The key that the ring looks up: the typed one, or else the example in the empty field. Requests start with it.
     pub fn ring_key(&self) -> Option<String> {
-        if self.lab().picture != Picture::Ring || self.first.session.reveal().is_partial() {
+        if self.lab().opening.picture != Picture::Ring || self.first.session.reveal().is_partial() {
             return None;
         }
         match self.ring_input(Side::First).key.trim() {
@@ -210,7 +210,7 @@ impl Player {
 
     /// Passes a side's input on to its surface, and returns whether that has changed.
     pub(super) fn update_surface(&mut self, side: Side) -> bool {
-        let is_ring = self.lab().picture == Picture::Ring && self.display.picture == Picture::Ring;
+        let is_ring = self.lab().opening.picture == Picture::Ring && self.display.picture == Picture::Ring;
         let ring = is_ring.then(|| self.render_input(side));
         let held_peer = self.held_peer(side);
 

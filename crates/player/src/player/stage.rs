@@ -35,7 +35,7 @@ impl Player {
 
     pub(super) fn set_reveal(&mut self, reveal: Reveal) {
         if reveal.versions.is_some() || self.first.session.reveal().versions.is_some() {
-            self.display.picture = reveal.picture(self.first.session.run_as_opened().entry.info.picture);
+            self.display.picture = reveal.picture(self.first.session.run_as_opened().entry.info.opening.picture);
         }
         if reveal != *self.first.session.reveal() {
             self.first.set_reveal(reveal);

@@ -79,7 +79,7 @@ impl Player {
 
     /// Whether the run plays so fast that only the canvas is drawn in every frame.
     pub fn is_fast_forward(&self) -> bool {
-        self.playback.is_fast_forward(self.lab().speed)
+        self.playback.is_fast_forward(self.lab().opening.speed)
     }
 
     /// Whether playback is slowed because a press rests near a message.

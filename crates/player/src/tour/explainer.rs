@@ -61,7 +61,7 @@ impl Handler<'_> {
         }
 
         let session = self.session();
-        let skip_us = (SKIP_S * session.run_as_opened().entry.info.speed * 1e6) as u64;
+        let skip_us = (SKIP_S * session.run_as_opened().entry.info.opening.speed * 1e6) as u64;
         self.send(Event::Seek(session.time_us() + skip_us));
     }
 }

@@ -70,7 +70,7 @@ fn undo_takes_back_one_step() {
 fn an_impossible_starting_log_is_refused_and_the_run_stays() {
     let mut page = Page::open(&json!({"lab": "raft-log"}));
     let before = page.player.save();
-    let log = &page.session().run().entry.info.given.unwrap().fields[0];
+    let log = &page.session().run().entry.info.capabilities.given.unwrap().fields[0];
     let give = |text: &str| Event::GiveState { node: "n1".into(), texts: vec![(log, text.into())] };
 
     assert!(page.error_of(give("2 1")).contains("decrease"));

@@ -62,7 +62,7 @@ fn the_picture_and_the_lenses_stay_until_the_lab_changes() {
     let display = page.player.display();
     assert_eq!((display.picture, &display.lenses), (Picture::SpaceTime, &vec![LensKind::Code]));
     let ring = run(&json!({"lab": "hash-ring"}));
-    let lenses = ring.entry.info.opening_lenses;
+    let lenses = ring.entry.info.opening.lenses;
     let display = page.send(Event::Open { run: ring.into(), time_us: None, archives: true }).player.display();
     assert_eq!((display.picture, &display.lenses[..]), (Picture::Ring, lenses));
 }

@@ -30,28 +30,28 @@ pub fn remove_labels(stage: &mut Stage) {
 }
 
 /// Leaves only the band, the keys and the servers of a ring.
-pub fn simplify_ring(layout: &mut Layout) {
+pub fn simplify_ring(layout: &mut Layout, reveal: &Reveal) {
     if let Some(ring) = layout.custom.as_mut().filter(|it| !it.layer(BASE_LAYER).is_empty()) {
         ring.layers.retain(|(name, _)| [BASE_LAYER, "ring-keys"].contains(name));
         for (figures, seat) in ring.nodes.iter_mut().zip(&layout.plan.seats) {
-            if !ring_area().contains(seat.body.center()) {
+            if !ring_area(reveal).contains(seat.body.center()) {
                 figures.clear();
             }
         }
     }
 }
 
-fn ring_area() -> Rect {
-    let Frame { center, radius, band, .. } = Frame::new(viewport(), &Reveal::default());
+fn ring_area(reveal: &Reveal) -> Rect {
+    let Frame { center, radius, band, .. } = Frame::new(viewport(), reveal);
     Rect::around(center, 0.0, 0.0).grown(radius + band + NODE_MARGIN)
 }
 
 /// The part to show, in stage units: the ring, the first parts of the board, or else the nodes with their data.
 #[must_use]
-pub fn focus(stage: &Stage, layout: &Layout) -> Rect {
+pub fn focus(stage: &Stage, layout: &Layout, reveal: &Reveal) -> Rect {
     let plan = &layout.plan;
     if layout.custom.is_some() && stage.overlay().is_none() {
-        return ring_area();
+        return ring_area(reveal);
     }
     let Some(scene) = &stage.scene else { return plan.bounds };
     if scene.board.first().is_some_and(|part| part.owner.is_none()) {

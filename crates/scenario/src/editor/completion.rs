@@ -88,7 +88,7 @@ fn statements(outline: &Outline) -> Vec<Completion> {
         add(format!("clock {one} +90ms"), "A wall clock’s offset");
     }
 
-    if info.picture == Picture::Network && info.has_network() && outline.run.sites().is_empty() {
+    if info.opening.picture == Picture::Network && info.has_network() && outline.run.sites().is_empty() {
         for server in &servers {
             add(format!("place {server} at 20%, 50%"), "Across and down");
         }
@@ -132,7 +132,7 @@ fn dialect_lines(outline: &Outline) -> Vec<String> {
         lines.extend(["show lamport", "show vector", "show none"].map(str::to_owned));
     } else if info.id == "vector-clocks" {
         lines.push("show versions of x".to_owned());
-    } else if info.picture == Picture::Ring {
+    } else if info.opening.picture == Picture::Ring {
         lines.extend(["keys user:1, user:2", "look up user:1", "add 2 servers"].map(str::to_owned));
         lines.extend(
             ["ring size 10", "place servers evenly", "add X at 1", "expect holders of user:1 are "].map(str::to_owned),

@@ -192,7 +192,7 @@ impl Writer {
             .enumerate()
             .map(|(index, arg)| self.argument(arg, if info.args.len() == 1 { op_args } else { &op_args[index] }));
         let arguments: Vec<_> = arguments.collect();
-        Some(match (info.id, self.info.picture == Picture::Ring) {
+        Some(match (info.id, self.info.opening.picture == Picture::Ring) {
             // On a ring, a line cannot choose the server that reads or writes.
             ("put", true) => format!("write {}", arguments.join("=")),
             ("get", true) => format!("look up {}", arguments.join(" ")),

@@ -43,7 +43,7 @@ fn with_sites(outline: &Outline, changes: &[String]) -> String {
     let mut implied = outline.run.clone();
     let _ = implied.apply_site_settings(&[]);
     let is_implied = |param: &&ParamInfo| {
-        let is_usual = info.sites.is_some_and(|it| it.settings.iter().any(|(key, _)| *key == param.key))
+        let is_usual = info.capabilities.sites.is_some_and(|it| it.settings.iter().any(|(key, _)| *key == param.key))
             && implied.settings.get(&[], param) == outline.run.settings.get(&[], param);
         is_usual
             || info.scenario.traffic.contains(&param.key)
@@ -63,7 +63,7 @@ fn with_sites(outline: &Outline, changes: &[String]) -> String {
     )
 }
 
-/// The set-up lines for everything in which a run differs from its lab's openings.
+/// The set-up lines for everything in which a run differs from its lab's opening.
 fn changes(outline: &Outline) -> Vec<String> {
     let (run, mut lines) = (&outline.run, Vec::new());
     let Ok(opening) = Run::of_opening(run.entry) else { return lines };
@@ -73,9 +73,8 @@ fn changes(outline: &Outline) -> Vec<String> {
     if run.seed != opening.seed {
         lines.push(format!("seed {}\n", run.seed));
     }
-    let openings: Vec<_> = opening.clone().into_plain().into_iter().chain([opening]).collect();
     for param in run.entry.info.params.iter().filter(|param| run.settings.has(param)) {
-        if openings.iter().all(|opening| opening.settings.get(&[], param) != run.settings.get(&[], param)) {
+        if opening.settings.get(&[], param) != run.settings.get(&[], param) {
             lines.push(format!("set {} = {}\n", param.key, outline.value(param)));
         }
     }

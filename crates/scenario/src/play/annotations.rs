@@ -171,7 +171,7 @@ impl AnnotationLog {
         }
 
         let is_annotated = !self.highlights.is_empty() || !self.notes.is_empty();
-        let is_diagram = tour.run().entry.info.picture == Picture::SpaceTime;
+        let is_diagram = tour.run().entry.info.opening.picture == Picture::SpaceTime;
         for (index, step) in tour.steps.iter_mut().enumerate() {
             step.reveal.shows_majority = self.shows_majority(index);
             step.reveal.annotations = self.of_step(index);

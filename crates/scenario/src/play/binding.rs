@@ -29,7 +29,7 @@ impl Playhead {
     /// The owner of a key, on a ring or in Chord.
     pub fn owner(&self, key: &str) -> Result<MemberId, Problem> {
         let nobody = || Problem::in_run(format!("no server owns {key}"));
-        if self.info().identifiers.is_some() {
+        if self.info().capabilities.identifiers.is_some() {
             let owner = key.parse().ok().and_then(|key| self.session.ask(&OwnerOf(key)));
             return owner.map(sim::NodeId::index).ok_or_else(nobody);
         }

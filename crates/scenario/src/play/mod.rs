@@ -176,7 +176,7 @@ impl<'a> Player<'a> {
     fn skip_start_up(&mut self) -> Result<(), Problem> {
         let playhead = &mut self.performer.playhead;
         playhead.play_to(playhead.session.opening_us())?;
-        if playhead.info().roles.is_some()
+        if playhead.info().capabilities.roles.is_some()
             && playhead.cast.members.iter().any(|it| is_listed("follower|candidate|replica", &it.role))
         {
             playhead.play_until(|playhead| playhead.cast.leader().is_some())?;

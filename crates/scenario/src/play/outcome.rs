@@ -58,7 +58,8 @@ impl Start {
 
     /// Describes the changes of leader during the line, unless there is only one and `outcome_text` names the new leader.
     pub fn change_of_leader(&self, playhead: &Playhead, outcome_text: &str) -> Option<String> {
-        let role = playhead.info().roles.map(|roles| roles.holder).filter(|role| is_listed(LEADER, role))?;
+        let role =
+            playhead.info().capabilities.roles.map(|roles| roles.holder).filter(|role| is_listed(LEADER, role))?;
         let leader = &playhead.cast[playhead.cast.leader()?].name;
         let mut reigns = playhead.session.strip().bands;
         reigns.retain(|it| it.kind == BandKind::Holder && (self.time_us + 1..=playhead.now_us()).contains(&it.from_us));

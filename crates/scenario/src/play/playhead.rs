@@ -161,7 +161,7 @@ impl Playhead {
 
     /// One second on screen at the lab's speed, in simulated µs.
     pub fn second_us(&self) -> u64 {
-        (self.info().speed * 1e6) as u64
+        self.info().scenario.second_us()
     }
 
     /// The time within which the lab recovers from a fault, in µs.
@@ -326,7 +326,7 @@ impl Playhead {
             if weight != Weight::Routine {
                 event_us = session.time_us();
             }
-            if weight == Weight::Milestone && session.run_as_opened().entry.info.roles.is_some() {
+            if weight == Weight::Milestone && session.run_as_opened().entry.info.capabilities.roles.is_some() {
                 let leaders = cast.leaders.len();
                 cast.update(&session.stage());
                 election_us = if cast.leaders.len() > leaders { event_us } else { election_us };

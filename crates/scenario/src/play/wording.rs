@@ -193,7 +193,7 @@ impl Probe {
     /// Within a step, the stage's own texts are enough, and much cheaper than a layout.
     fn read_moment(&mut self, session: &Session, is_end: bool) {
         let stage = session.revealed_stage();
-        let view = session.reveal().picture(session.run_as_opened().entry.info.picture);
+        let view = session.reveal().picture(session.run_as_opened().entry.info.opening.picture);
         match view {
             Picture::SpaceTime if is_end => {
                 for text in space_time::texts(&session.displayed_space_time(), &stage) {

@@ -19,8 +19,12 @@ pub const CHANNELS: &str = "channels";
 
 /// The field that a line gives, if it has the form of such a line.
 pub fn field_of(info: &LabInfo, line: &Line) -> Option<&'static GivenField> {
-    let field =
-        info.given?.fields.iter().find(|field| after(&line.statement, field.key).is_some_and(|it| !it.is_empty()))?;
+    let field = info
+        .capabilities
+        .given?
+        .fields
+        .iter()
+        .find(|field| after(&line.statement, field.key).is_some_and(|it| !it.is_empty()))?;
     let has_numbers = line.caption.starts_with(|it: char| it.is_ascii_digit() || it == '[');
     let is_empty = line.caption == "empty" || line.uncommented().ends_with(':');
     (field.key == CHANNELS || has_numbers || is_empty).then_some(field)

@@ -81,7 +81,7 @@ fn read_line(story: &Story, line: &Line, cast: &Cast) -> Result<Vec<PlacedNode>,
 /// The reason for which a run's picture chooses the places of its nodes itself, if it does.
 pub fn obstacle(run: &Run, stage: &Stage) -> Option<&'static str> {
     let scene = stage.scene.as_ref()?;
-    Some(match run.entry.info.picture {
+    Some(match run.entry.info.opening.picture {
         Picture::SpaceTime => "this diagram has a line for each process, in the order of the first line",
         Picture::Ring => "they stand on a ring",
         Picture::Network if !stage.sites.is_empty() => "they stand in the boxes of their sites",

@@ -325,5 +325,6 @@ pub fn positions_in_names(story: &Story, header: &Line) -> Option<Diagnostic> {
     let has_position =
         tokenize(&header.caption, 0).is_ok_and(|words| words.windows(3).any(ring_positions::is_at_number));
     let text = "`at` and its number are part of a name here; give positions on another line: `place s0 at 45`";
-    (has_position && story.setup.run.entry.info.positions.is_some()).then(|| suspicious(header, Problem::new(text)))
+    (has_position && story.setup.run.entry.info.capabilities.positions.is_some())
+        .then(|| suspicious(header, Problem::new(text)))
 }

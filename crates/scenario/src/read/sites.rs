@@ -186,7 +186,7 @@ fn at(line: &Line) -> impl Fn(Problem) -> Located + use<> {
 }
 
 fn has_learners(info: &LabInfo) -> bool {
-    info.sites.is_some() && info.params.iter().any(|param| param.key == LEARNERS_KEY)
+    info.capabilities.sites.is_some() && info.params.iter().any(|param| param.key == LEARNERS_KEY)
 }
 
 /// The rest of a line that begins with a keyword, unless a node's name does so too: `Site A crashes`.
@@ -199,7 +199,7 @@ fn after_keyword<'a>(builder: &SetupBuilder, line: &'a Line, keywords: &[&str]) 
 /// In a lab without sites, only the form `site X: A, B` counts, and is an error, because a node may be called `Zone 1`.
 fn is_site_line(builder: &SetupBuilder, line: &Line) -> bool {
     let is_plain = |name: &str| !name.contains(' ') && line.caption.contains(',');
-    after_keyword(builder, line, SITE).is_some_and(|name| builder.info.sites.is_some() || is_plain(name))
+    after_keyword(builder, line, SITE).is_some_and(|name| builder.info.capabilities.sites.is_some() || is_plain(name))
 }
 
 fn is_learner_line(builder: &SetupBuilder, line: &Line) -> bool {
@@ -255,7 +255,7 @@ fn read_latency(sites: &mut Sites, line: &Line) -> Result<(usize, usize), Proble
 }
 
 fn read_preference(sites: &mut Sites, info: &LabInfo, line: &Line) -> Result<(), Problem> {
-    if !info.sites.is_some_and(|sites| sites.has_leader) {
+    if !info.capabilities.sites.is_some_and(|sites| sites.has_leader) {
         return Err(Problem::new(format!("{} has no leader, so it prefers no site", info.id)));
     }
     if let Some(earlier) = sites.preferred {

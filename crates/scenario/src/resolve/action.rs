@@ -266,7 +266,7 @@ fn common(scope: &Scope, syntax: &syntax::Action<'_>) -> Result<Action, Problem>
 }
 
 pub fn usual_latency_us(scope: &Scope) -> u64 {
-    (SLOW_SECONDS * scope.info.speed * 1e6) as u64
+    (SLOW_SECONDS * scope.info.scenario.speed * 1e6) as u64
 }
 
 pub fn loss(links: Links, ppm: u64) -> Result<Action, Problem> {
@@ -319,14 +319,16 @@ fn links(scope: &Scope, syntax: &syntax::Links<'_>) -> Result<Links, Problem> {
 /// The error for a statement without a known verb.
 fn unknown_action(scope: &Scope, words: Words<'_>) -> Problem {
     let info = scope.info;
-    if let Some(field) = info.given.into_iter().flat_map(|given| given.fields).find(|field| words[0].is(&[field.key])) {
+    if let Some(field) =
+        info.capabilities.given.into_iter().flat_map(|given| given.fields).find(|field| words[0].is(&[field.key]))
+    {
         let example = if field.key == "channels" { "A - B".to_owned() } else { format!("A: {}", field.example) };
         return Problem::new(format!(
             "given state comes before the first action, and looks like `{} {example}`",
             field.key
         ));
     }
-    if info.sites.is_some() && words[0].is(&["site", "zone", "rack", "prefer", "learner"]) {
+    if info.capabilities.sites.is_some() && words[0].is(&["site", "zone", "rack", "prefer", "learner"]) {
         return Problem::new("sites come before the first action, and look like `site Dublin: D, E`");
     }
 

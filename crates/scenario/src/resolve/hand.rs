@@ -61,7 +61,8 @@ fn resolve(scope: &Scope, syntax: syntax::Hand<'_>) -> Result<Hand, Problem> {
 /// Resolves a claim about an exercise's numbers, if the words have the form of one and the lab has those numbers.
 pub fn claim(scope: &Scope, words: Words<'_>) -> Option<Result<Claim, Problem>> {
     let syntax = syntax::numbers(words)?;
-    let has_given_field = |key| scope.info.given.is_some_and(|given| given.fields.iter().any(|field| field.key == key));
+    let has_given_field =
+        |key| scope.info.capabilities.given.is_some_and(|given| given.fields.iter().any(|field| field.key == key));
     let is_offered = match syntax {
         Numbers::Log(..) | Numbers::Committed(..) => has_given_field("log"),
         Numbers::Chosen(..) => has_given_field("accepted"),

@@ -54,7 +54,7 @@ pub fn apply(builder: &mut SetupBuilder, lines: &[StoryLine]) -> Result<(), Prob
 /// An exercise follows the textbook's rules.
 fn apply_exercise(builder: &mut SetupBuilder) -> Result<(), Problem> {
     let info = builder.info;
-    for &(key, value) in info.given.into_iter().flat_map(|given| given.settings) {
+    for &(key, value) in info.capabilities.given.into_iter().flat_map(|given| given.settings) {
         if !builder.chosen.contains(&key) && info.params.iter().any(|param| param.key == key) {
             builder.setup.run.settings.set(info.params, key, value)?;
         }

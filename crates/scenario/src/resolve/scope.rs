@@ -31,7 +31,7 @@ const SETTLED_SECONDS: u64 = 2;
 /// A run without commands, at a time when its nodes have their usual roles.
 pub fn settled_session(run: &Run) -> Result<Session, Problem> {
     let mut session = run.open()?;
-    session.seek(session.opening_us() + SETTLED_SECONDS * (run.entry.info.speed * 1e6) as u64);
+    session.seek(session.opening_us() + SETTLED_SECONDS * run.entry.info.scenario.second_us());
     Ok(session)
 }
 
@@ -75,7 +75,7 @@ impl Scope {
 
         let mut roles: Vec<String> = cast.members.iter().map(|member| member.role.clone()).collect();
         roles.extend(session.stage().nodes.iter().map(|node| node.role.to_lowercase()));
-        roles.extend(info.roles.iter().flat_map(|it| [it.holder, it.seeker]).map(str::to_owned));
+        roles.extend(info.capabilities.roles.iter().flat_map(|it| [it.holder, it.seeker]).map(str::to_owned));
         if roles.iter().any(|role| is_listed(LEADER, role)) {
             roles.push("follower".to_owned());
         }

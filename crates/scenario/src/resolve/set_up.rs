@@ -33,10 +33,10 @@ pub struct SetupBuilder {
 
 impl SetupBuilder {
     pub fn new(choice: &Choice<'_>, line: u32) -> Result<Self, Problem> {
-        let mut run = Run::of_opening(choice.lab.entry()?)?;
+        let mut run = Run::of_entry(choice.lab.entry()?);
         let info = run.entry.info;
         let quiet = info.scenario.traffic.iter().map(|&key| (key, "0"));
-        for (key, value) in quiet.chain(info.scenario.settings.iter().copied()) {
+        for (key, value) in info.scenario.settings.iter().copied().chain(quiet) {
             run.settings.set(info.params, key, value)?;
         }
 
@@ -151,7 +151,7 @@ impl SetupBuilder {
 
         let (info, settings) = (self.info, &mut self.setup.run.settings);
         for param in info.params.iter().filter(|param| info.scenario.traffic.contains(&param.key)) {
-            match info.opens_with.iter().find(|&&(key, value)| key == param.key && value != "0") {
+            match info.scenario.settings.iter().find(|&&(key, value)| key == param.key && value != "0") {
                 _ if self.chosen.contains(&param.key) => {}
                 Some((key, value)) => settings.set(info.params, key, value)?,
                 None => settings.reset(param),

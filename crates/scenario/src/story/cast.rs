@@ -273,7 +273,7 @@ impl Cast {
     /// Whether a text has the form `N28` or `Node 28`, in a lab where that is an identifier.
     pub fn is_identifier(&self, text: &str) -> bool {
         let number = text.strip_prefix('N').filter(|rest| rest.parse::<u32>().is_ok()).or(after(text, "node"));
-        self.info.identifiers.is_some() && number.is_some_and(|number| number.parse::<u32>().is_ok())
+        self.info.capabilities.identifiers.is_some() && number.is_some_and(|number| number.parse::<u32>().is_ok())
     }
 
     /// Finds the node that `N28` or `Node 28` means, however its name writes the number.

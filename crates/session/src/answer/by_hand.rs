@@ -114,7 +114,12 @@ impl Session {
     /// Whether the lab has logs that can be given a starting state.
     #[must_use]
     pub fn has_given_logs(&self) -> bool {
-        self.run_as_opened().entry.info.given.is_some_and(|given| given.fields.iter().any(|field| field.key == "log"))
+        self.run_as_opened()
+            .entry
+            .info
+            .capabilities
+            .given
+            .is_some_and(|given| given.fields.iter().any(|field| field.key == "log"))
     }
 
     /// The most important delivery, timer or request from the step `since` on. Among equals, it is the last.

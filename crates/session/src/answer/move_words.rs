@@ -126,6 +126,7 @@ impl Session {
         (whole.only().is_none() && !label.is_empty() && !self.is_free_play()).then_some(label)
     }
 
+    #[warn(clippy::wildcard_enum_match_arm)]
     fn clause(&self, command: &Command<Value>) -> Clause {
         let names = self.vocabulary().shown;
         let on_node = |verb, node: &NodeId| Clause::new(verb, names.of(*node), "nodes");
@@ -177,6 +178,7 @@ impl Session {
                 }
             }
             Command::Request { node, op } => self.request_clause(names.of(*node), op),
+            _ => unreachable!("clippy reports a command that is missing here"),
         }
     }
 

@@ -118,7 +118,7 @@ impl Wording<'_> {
     }
 
     fn workload(&self) -> Option<Action> {
-        self.session.run_as_opened().entry.info.workload
+        self.session.run_as_opened().entry.info.guide.workload
     }
 
     /// The button that would show the move's effect.

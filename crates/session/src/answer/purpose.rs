@@ -71,6 +71,7 @@ impl PartFinder<'_> {
         Some(part)
     }
 
+    #[warn(clippy::wildcard_enum_match_arm)]
     fn of_command(&self, command: &Command<Value>, latest: &LatestMove) -> Option<AffectedPart> {
         match *command {
             Command::Crash(node) | Command::Pause(node) | Command::RemoveNode(node) => self.node(node, Impact::Lost),
@@ -95,6 +96,7 @@ impl PartFinder<'_> {
                 self.node(node, Impact::Changed)
             }
             Command::Request { .. } | Command::Manual(_) | Command::HealAll => None,
+            _ => unreachable!("clippy reports a command that is missing here"),
         }
     }
 

@@ -46,7 +46,7 @@ impl Session {
     /// The lab's words for its background work, if that is on hold. They say more about the present than a failed request
     /// does, but less than an outage.
     fn held_up_work(&self) -> Option<&'static str> {
-        let (_, text) = self.run.entry.info.background_work.as_ref()?;
+        let (_, text) = self.run.entry.info.capabilities.background_work.as_ref()?;
         let damage = Damage { troubled_node: None, ..self.core.damage(&self.names) };
         // The summary knows when a suspended check holds nothing up, as with delivery by hand.
         let line = Summary::new(&[], None, &damage, &self.names).service?;

@@ -23,7 +23,7 @@ impl Session {
     /// The names on a diagram's lines. With `for_display`, they are the display names if this session uses them, or if
     /// the lab opens with the diagram.
     pub(crate) fn line_names(&self, for_display: bool) -> Names {
-        let is_named = self.display_names.is_some() || self.run.entry.info.picture == Picture::SpaceTime;
+        let is_named = self.display_names.is_some() || self.run.entry.info.opening.picture == Picture::SpaceTime;
         let names = if for_display && is_named { self.unique_names() } else { None };
         names.map_or_else(|| self.names.clone(), |names| names.first(self.names.len()))
     }

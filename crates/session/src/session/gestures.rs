@@ -50,7 +50,7 @@ impl Session {
     /// Whether a command repeats a setting's value, so that it would only clutter the timeline. A hint may still wait for it.
     fn is_redundant_setting(&self, command: &NamedCommand) -> bool {
         let NamedCommand::Set { key, .. } = command else { return false };
-        self.run.entry.info.hints.iter().all(|hint| hint.when != Predicate::Given(key))
+        self.run.entry.info.guide.hints.iter().all(|hint| hint.when != Predicate::Given(key))
             && self.resolve(command).is_ok_and(|command| !self.core.would_change(&command))
     }
 

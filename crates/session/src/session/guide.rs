@@ -40,7 +40,7 @@ impl Session {
         let goal = |names| Goal::of(self.run.entry.info, self.core.progress(), now, names);
         // The text uses display names, and the buttons' commands use ids.
         let mut goal = Goal { actions: goal(&existing).actions, ..goal(self.sentence_names()) };
-        let hint = goal.done.len().checked_sub(1).and_then(|index| self.run.entry.info.hints.get(index));
+        let hint = goal.done.len().checked_sub(1).and_then(|index| self.run.entry.info.guide.hints.get(index));
         if hint.is_some_and(|hint| hint.when == Predicate::CutOff)
             && let Some(title) = now.old.and_then(|(leader, _)| self.describe_reach(leader))
         {
@@ -84,14 +84,19 @@ impl Session {
             let sends_request = commands.iter().any(|command| matches!(command, Command::Request { .. }));
             (sends_request && !action.label.contains('{')).then_some(Button { label: action.label, commands })
         };
-        info.actions.iter().chain(info.hints.iter().flat_map(|hint| hint.actions)).filter_map(button).collect()
+        info.guide
+            .actions
+            .iter()
+            .chain(info.guide.hints.iter().flat_map(|hint| hint.actions))
+            .filter_map(button)
+            .collect()
     }
 
     /// The time from which a goal that [can stall](Goal::can_stall) counts as missed, in µs.
     #[must_use]
     pub fn goal_deadline_us(&self) -> u64 {
         let latest_us = self.applied().checked_sub(1).map_or(0, |latest| self.command_times_us()[latest]);
-        self.core.progress().deadline_us(latest_us.max(self.opening_us()), self.run.entry.info.speed)
+        self.core.progress().deadline_us(latest_us.max(self.opening_us()), self.run.entry.info.opening.speed)
     }
 
     /// Whether the reader has given a command that the guide did not ask for. [`Session::goal`] may then be false.
@@ -111,7 +116,7 @@ impl Session {
     pub fn has_watch_text(&self) -> bool {
         let info = self.run.entry.info;
         let goal = self.goal();
-        let actions = goal.done.len().checked_sub(1).map_or(info.actions, |hint| info.hints[hint].actions);
+        let actions = goal.done.len().checked_sub(1).map_or(info.guide.actions, |hint| info.guide.hints[hint].actions);
         actions.iter().any(|action| action.label == goal.pressed && !action.watch.is_empty())
     }
 
@@ -120,7 +125,7 @@ impl Session {
     pub fn is_expected(&self, violation: &Violation) -> bool {
         // A check may fail just before the hint about it appears.
         let goal = self.goal();
-        let next = self.run.entry.info.hints.get(goal.done.len());
+        let next = self.run.entry.info.guide.hints.get(goal.done.len());
         let is_coming = !goal.pressed.is_empty()
             && self.run.variant.kind == VariantKind::Correct
             && next.is_some_and(|hint| hint.expects_violation);

@@ -171,7 +171,7 @@ impl Session {
 
     /// Whether a node that restarts is a new process, with no past.
     pub(crate) fn forgets(&self) -> bool {
-        self.run.entry.info.forgets_on_restart
+        self.run.entry.info.capabilities.forgets_on_restart
     }
 
     /// Returns the run as it was opened, with its recorded end.
@@ -225,7 +225,7 @@ impl Session {
     /// The simulated time that takes a second on screen at the lab's own speed, in µs.
     #[must_use]
     pub fn second_us(&self) -> u64 {
-        (self.run.entry.info.speed * 1e6) as u64
+        (self.run.entry.info.opening.speed * 1e6) as u64
     }
 
     /// The time at which the lab opens, in µs.

@@ -195,7 +195,7 @@ impl Session {
     /// Returns the text of the lab's data file at the current time, if it has one.
     #[must_use]
     pub fn export(&self) -> Option<String> {
-        let text = self.core.answer(&self.run.entry.info.export?, &self.names)?;
+        let text = self.core.answer(&self.run.entry.info.capabilities.export?, &self.names)?;
         Some(*text.downcast().ok()?)
     }
 
@@ -242,7 +242,7 @@ impl Session {
         }
 
         // A leader's state names no leader, because that is the node itself.
-        if let Some(roles) = self.run.entry.info.roles
+        if let Some(roles) = self.run.entry.info.capabilities.roles
             && snapshot.detail.get(roles.holder).is_some_and(Value::is_null)
             && self.stage().nodes.iter().any(|it| it.id == node && it.role == roles.holder)
         {

@@ -68,7 +68,7 @@ impl Session {
             let refusal = |error: InputError| InputError::new("given", format!("{}: {}", field.title, error.problem));
             run.settings.state.set(node, field, field.parse(text).map_err(refusal)?);
         }
-        for (key, value) in run.entry.info.given.map_or(&[][..], |given| given.settings) {
+        for (key, value) in run.entry.info.capabilities.given.map_or(&[][..], |given| given.settings) {
             // Two labs may share their given state, and offer different settings.
             if let Some(param) = run.entry.info.params.iter().find(|param| param.key == *key) {
                 run.settings.put(param, param.parse(value)?);

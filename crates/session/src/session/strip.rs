@@ -33,7 +33,7 @@ impl Session {
         let position = self.core.position();
         strip.branches[position.branch.0 as usize].explored_us = position.explored_us;
 
-        if let Some(roles) = self.run.entry.info.roles {
+        if let Some(roles) = self.run.entry.info.capabilities.roles {
             strip.bands = self.core.spans().bands(&self.names, roles);
         }
         for band in &mut strip.bands {

@@ -209,6 +209,7 @@ impl Session {
     }
 
     /// A command on single nodes with their new ids, unless it cannot be repeated.
+    #[warn(clippy::wildcard_enum_match_arm)]
     fn repeated(&self, mut command: Command<Value>, change: &Change) -> Option<Command<Value>> {
         let new_id = |node: NodeId| match self.sites().site_of_client(node) {
             Some(site) => Some(change.sites.client(change.site(site)?)),
@@ -234,6 +235,7 @@ impl Session {
             Command::Request { .. } | Command::Partition(_) | Command::AddNode(_) | Command::RemoveNode(_) => {
                 return None;
             }
+            _ => unreachable!("clippy reports a command that is missing here"),
         }
         Some(command)
     }

@@ -36,7 +36,7 @@ impl Run {
     pub fn site_info(&self) -> Result<&'static SiteInfo, InputError> {
         let lab = self.entry.info;
         let problem = || format!("{} takes no sites; the Raft labs, quorum and hash-ring do", lab.id);
-        lab.sites.ok_or_else(|| InputError::new("sites", problem()))
+        lab.capabilities.sites.ok_or_else(|| InputError::new("sites", problem()))
     }
 
     /// Validates and sets the sites, which decide the numbers of servers and clients.

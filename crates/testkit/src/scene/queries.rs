@@ -4,13 +4,15 @@ use std::path::Path;
 
 use lab::prelude::Entry;
 use serde_json::Value;
-use session::{BoardEffect, Run, Session};
+use session::{BoardEffect, Session};
 use view::scene::{Card, Scene};
 
-/// Plays a lab's showcase up to its still frame.
-pub fn still(entry: &'static Entry) -> Session {
-    let mut session = Run::of_showcase(entry).unwrap().open().unwrap();
-    session.seek(entry.info.showcase.still_us);
+/// Plays the run in a lab's `key-moment.json` up to its `time_us`, at which the picture shows the lab's main idea.
+pub fn key_moment(entry: &'static Entry) -> Session {
+    let path = Path::new("src").join(entry.info.id.replace('-', "_")).join("key-moment.json");
+    let json: Value = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
+    let mut session = crate::read_run(entry, &json["run"]).unwrap().open().unwrap();
+    session.seek(json["time_us"].as_u64().expect("a time"));
     session
 }
 

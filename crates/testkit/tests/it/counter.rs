@@ -117,11 +117,11 @@ pub static ENTRY: Entry = Entry::of::<CounterLab>(&INFO);
 
 pub const INFO: LabInfo = LabInfo {
     id: "counter",
-    actions: &[action("Add 1", || vec![cmd::request("n1", Op::Add(1))])],
     variants: &[correct("The count never decreases.")],
     params: &[param(Config::FACTOR), LATENCY],
     ops: &[op("add", "Add", "Adds to the count.").with(&[ops::number("Amount", 1, (1, 100))])],
     metrics: CounterMetrics::IDS,
+    guide: GuideInfo { actions: &[action("Add 1", || vec![cmd::request("n1", Op::Add(1))])], ..GuideInfo::DEFAULT },
     ..LabInfo::BASE
 };
 

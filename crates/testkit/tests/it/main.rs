@@ -110,8 +110,10 @@ fn a_changed_digest_a_wrong_case_and_a_broken_button_are_reported() {
     write("cases/idle.json", &case(&[]).to_string());
     assert_eq!(lab_problems(&ENTRY, &folder), [""; 0]);
 
-    static BROKEN_INFO: LabInfo =
-        LabInfo { actions: &[action("Crash n9", || vec![cmd::crash("n9")])], ..counter::INFO };
+    static BROKEN_INFO: LabInfo = LabInfo {
+        guide: GuideInfo { actions: &[action("Crash n9", || vec![cmd::crash("n9")])], ..counter::INFO.guide },
+        ..counter::INFO
+    };
     static BROKEN: Entry = Entry::of::<CounterLab>(&BROKEN_INFO);
     write("parity/golden.txt", &format!("1 {} 0000000000000000\n", session.step_count()));
     write("cases/idle.json", &case(&["monotonic"]).to_string());

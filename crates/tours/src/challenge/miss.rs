@@ -53,7 +53,7 @@ impl Challenge {
     }
 
     fn second_us(&self) -> u64 {
-        (self.speed.unwrap_or(self.start.entry.info.speed) * 1e6) as u64
+        (self.speed.unwrap_or(self.start.entry.info.opening.speed) * 1e6) as u64
     }
 
     /// The time at which the latest move gets its verdict, in µs. It allows for the longest wait in the author's solution.

@@ -11,7 +11,7 @@
 //!
 //! - `lab`, `id`: Together they form the id `LAB/ID`. Browsers store it, so it never changes.
 //! - `title`, `task`: The name, and the situation with what to achieve.
-//! - `variant`, `seed`, `set`: The run. `set` applies on top of the settings that the page opens the lab with.
+//! - `variant`, `seed`, `set`: The run, as in a run file.
 //! - `at`, `speed`: The time at which it opens. Without `speed`, playback has the lab's speed and skips dead time.
 //! - `setup`: Commands up to `at` that set the scene, and cost nothing. After `by-hand`, deliveries and timers cost nothing
 //!   either. `given` is the starting state, as in a run.

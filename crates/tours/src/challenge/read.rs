@@ -83,7 +83,7 @@ impl ChallengeEntry {
         // The entry has read these.
         fields.get("id");
         fields.get("title");
-        let mut start = with_opening_settings(read_run(catalog, &mut fields, FORMAT_VERSION)?)?;
+        let mut start = read_run(catalog, &mut fields, FORMAT_VERSION)?;
         let mut reader = Reader::new(start.clone(), FORMAT_VERSION)?;
         let start_us = time(&mut fields, "at")?.ok_or_else(|| missing("at"))?;
         start.commands = commands(&mut reader, &mut fields, "setup", 0..=start_us)?;
@@ -116,17 +116,6 @@ impl ChallengeEntry {
         fields.finish()?;
         Ok(challenge)
     }
-}
-
-/// Fills in the settings that the page opens the lab with, which are chosen for watching.
-fn with_opening_settings(mut run: Run) -> Result<Run, InputError> {
-    let opening = Run::of_opening(run.entry)?.settings;
-    for param in run.entry.info.params {
-        if opening.has(param) && !run.settings.has(param) {
-            run.settings.put(param, opening.get(&[], param));
-        }
-    }
-    Ok(run)
 }
 
 fn missing(key: &str) -> InputError {

@@ -26,7 +26,7 @@ fn expected(session: &Session, mut stage: Stage, (width, height): (f64, f64)) ->
     picture::remove_controls(&mut stage);
 
     let mut headlines = Vec::new();
-    let layout = match (session.run_as_opened().entry.info.picture, session.ask(&ring::Query::default())) {
+    let layout = match (session.run_as_opened().entry.info.opening.picture, session.ask(&ring::Query::default())) {
         (Picture::SpaceTime, _) => {
             let svg = diagram_sheet::whole_run(session, time_us, Some((width, height))).svg(Theme::Light, "");
             return shapes_of(&svg[svg.find("<g ").unwrap()..svg.find("</svg>").unwrap()]);

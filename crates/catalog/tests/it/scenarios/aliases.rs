@@ -22,7 +22,7 @@ fn open(query: &[(&str, &str)]) -> Run {
 #[test]
 fn every_alias_selects_its_settings_in_scenarios_and_addresses() {
     for lab in catalog::catalog().iter() {
-        for &(alias, settings) in lab.entry().unwrap().info.alias_settings {
+        for &(alias, settings) in lab.entry().unwrap().info.listing.alias_settings {
             assert!(lab.card.aliases.contains(&alias), "{alias}");
             let story = compile(&format!("{alias}\nwait 1ms"));
             for run in [story.run(), &open(&[("lab", alias)]), &open(&[("lab", alias), ("embed", "1")])] {
@@ -42,11 +42,11 @@ fn an_alias_that_spells_a_choice_or_a_switch_selects_it() {
 
     for lab in catalog::catalog().iter() {
         let info = lab.entry().unwrap().info;
-        for alias in info.aliases.iter().filter(|alias| !TOPICS.contains(alias)) {
+        for alias in info.listing.aliases.iter().filter(|alias| !TOPICS.contains(alias)) {
             let spells = |param: &lab::input::params::ParamInfo| {
                 (param.key == *alias && param.kind() == "switch") || param.choices().iter().any(|(id, _)| id == alias)
             };
-            let has_settings = info.alias_settings.iter().any(|(known, _)| known == alias);
+            let has_settings = info.listing.alias_settings.iter().any(|(known, _)| known == alias);
             assert!(has_settings || !info.params.iter().any(spells), "{alias}");
         }
     }

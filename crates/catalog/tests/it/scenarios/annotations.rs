@@ -88,7 +88,7 @@ fn draw_stage(session: &Session, width: f64) -> (Vec<Figure>, Vec<Rect>, Overlay
     let mut stage = session.revealed_stage();
     let viewport = Viewport::figure(width, 380.0).for_reveal(session.reveal());
     let layout = match session.ask(&view::lens::ring::Query::default()) {
-        Some(ring) if session.run_as_opened().entry.info.picture == Picture::Ring => {
+        Some(ring) if session.run_as_opened().entry.info.opening.picture == Picture::Ring => {
             RingArranger::default().arrange(&mut stage, ring, &Input::default(), session.reveal(), viewport)
         }
         _ => Arranger::default().arrange(&mut stage, viewport).unwrap(),

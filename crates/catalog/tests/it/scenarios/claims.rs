@@ -177,7 +177,7 @@ fn kinds(lab: &LabInfo) -> Vec<Kind> {
 
     let listed = scenario::reference(catalog::catalog(), lab.id).unwrap().claims;
     let lists = |claim: &str| listed.iter().any(|it| it == claim);
-    if let Some(role) = lab.roles.map(|roles| roles.holder).filter(|role| lists(&format!("new {role}"))) {
+    if let Some(role) = lab.capabilities.roles.map(|roles| roles.holder).filter(|role| lists(&format!("new {role}"))) {
         kinds.push(Kind::new("leader", &format!("* is {role}")));
     }
 

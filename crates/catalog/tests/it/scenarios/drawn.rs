@@ -30,7 +30,7 @@ impl Drawn {
 }
 
 fn view_of(session: &Session) -> Picture {
-    session.reveal().picture(session.run_as_opened().entry.info.picture)
+    session.reveal().picture(session.run_as_opened().entry.info.opening.picture)
 }
 
 pub fn stills(tour: &Tour) -> Vec<Still> {

@@ -150,7 +150,7 @@ fn a_crashed_node_refuses_every_operation_of_every_lab() {
     let mut wrong = Vec::new();
     for entry in crate::selection::entries() {
         // Before a story's first action, moving a server on a ring only changes the set-up.
-        let first_line = if entry.info.positions.is_some() { "heal" } else { "wait 1ms" };
+        let first_line = if entry.info.capabilities.positions.is_some() { "heal" } else { "wait 1ms" };
         let start = format!("{}\n{first_line}\n", entry.info.id);
         let mut session = step_ends(&compile(&start)).pop().unwrap();
         for op in entry.info.ops {

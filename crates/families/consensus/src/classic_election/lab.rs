@@ -18,40 +18,24 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "classic-election",
     title: "Bully and ring elections",
-    aliases: &["bully", "chang-roberts", "ring-election"],
-    alias_settings: &[
-        ("bully", &[("algorithm", "bully")]),
-        ("chang-roberts", &[("algorithm", "ring")]),
-        ("ring-election", &[("algorithm", "ring")]),
-    ],
-    family: "Consensus and leadership",
-    summary: "The highest number leads. Nobody counts votes, so each side of a partition obeys its own leader.",
-    topics: &["bully algorithm", "Garcia-Molina", "Chang and Roberts", "coordinator", "leader election", "split brain"],
-    prompt: ("Bully or ring, the highest number leads.", "Draw a line to split the network. Who leads?"),
-    actions: &[action("Partition", || vec![cmd::partition_around(cmd::LEADER, minority_with)])],
-    prompt_allows: &["cut", "partition"],
-    hints: &[
-        hint(
-            Predicate::CutOff,
-            "{who} is cut off from the majority.",
-            "Silence starts an election. Bully asks every higher node; Ring asks the next one.",
-        )
-        .allowing(&["cut"]),
-        hint(
-            Predicate::InCharge(2),
-            "Each side has a leader.",
-            "Silence looks like a crash, and nobody counts a majority.",
-        )
-        .allowing(&["heal"])
-        .with_actions(&[action("Heal", || vec![cmd::heal_all()])]),
-        hint(
-            Predicate::InCharge(1),
-            "The higher number wins.",
-            "But nothing undoes what the two leaders did meanwhile. Now try the other algorithm.",
-        )
-        .leads_to("bully-explained"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Consensus and leadership",
+        summary: "The highest number leads. Nobody counts votes, so each side of a partition obeys its own leader.",
+        topics: &[
+            "bully algorithm",
+            "Garcia-Molina",
+            "Chang and Roberts",
+            "coordinator",
+            "leader election",
+            "split brain",
+        ],
+        aliases: &["bully", "chang-roberts", "ring-election"],
+        alias_settings: &[
+            ("bully", &[("algorithm", "bully")]),
+            ("chang-roberts", &[("algorithm", "ring")]),
+            ("ring-election", &[("algorithm", "ring")]),
+        ],
+    },
     variants: &[
         correct("The highest running node leads, as long as silence means a crash."),
         bug(Bugs::IGNORES_ANSWERS),
@@ -67,37 +51,65 @@ static INFO: LabInfo = LabInfo {
         params::IN_ORDER.by_default(1),
         param(Config::ASK_LEADER),
     ],
-    identifiers: Some(&IdentifierInfo {
-        title: "The nodes’ numbers, in the order of the ring",
-        limited_by: None,
-        numbering,
-    }),
+    ops: &[op("elect", "Start an election", "The node acts as if the leader’s heartbeats had stopped.")],
+    metrics: ElectionMetrics::IDS,
+    guide: GuideInfo {
+        prompt: ("Bully or ring, the highest number leads.", "Draw a line to split the network. Who leads?"),
+        actions: &[action("Partition", || vec![cmd::partition_around(cmd::LEADER, minority_with)])],
+        hints: &[
+            hint(
+                Predicate::CutOff,
+                "{who} is cut off from the majority.",
+                "Silence starts an election. Bully asks every higher node; Ring asks the next one.",
+            )
+            .allowing(&["cut"]),
+            hint(
+                Predicate::InCharge(2),
+                "Each side has a leader.",
+                "Silence looks like a crash, and nobody counts a majority.",
+            )
+            .allowing(&["heal"])
+            .with_actions(&[action("Heal", || vec![cmd::heal_all()])]),
+            hint(
+                Predicate::InCharge(1),
+                "The higher number wins.",
+                "But nothing undoes what the two leaders did meanwhile. Now try the other algorithm.",
+            )
+            .leads_to("bully-explained"),
+        ],
+        prompt_allows: &["cut", "partition"],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
+    },
+    opening: OpeningInfo {
+        speed: 0.1,
+        lenses: &[LensKind::Pane(&panes::LEADERS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
     scenario: ScenarioInfo {
+        speed: 0.1,
         phrases: &[Phrase::new("start election|call election|time out|notice", "elect")],
         events: &[("step down|steps down|stepped down", "stepped-down")],
         states: &[("coordinator", "leader")],
         ..ScenarioInfo::DEFAULT
     },
-    ops: &[op("elect", "Start an election", "The node acts as if the leader’s heartbeats had stopped.")],
-    metrics: ElectionMetrics::IDS,
-    speed: 0.1,
-    roles: Some(&Roles {
-        holder: "leader",
-        holds: "",
-        seeker: "candidate",
-        seeks: "campaigns",
-        number: "number",
-        turning: "Election",
-    }),
-    showcase: Showcase {
-        commands: || vec![cmd::partition(&[&["n1", "n2", "n3", "n4"], &["n5", "n6"]]).at_ms(150)],
-        from_us: 90_000,
-        until_us: 1_000_000,
-        still_us: 915_000,
-        speed: 0.15,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&panes::LEADERS)],
+        roles: Some(&Roles {
+            holder: "leader",
+            holds: "",
+            seeker: "candidate",
+            seeks: "campaigns",
+            number: "number",
+            turning: "Election",
+        }),
+        identifiers: Some(&IdentifierInfo {
+            title: "The nodes’ numbers, in the order of the ring",
+            limited_by: None,
+            numbering,
+        }),
+        ..Capabilities::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::LEADERS)],
-    opening_lenses: &[LensKind::Pane(&panes::LEADERS), LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -189,7 +201,7 @@ impl Lab for ElectionLab {
     }
 
     /// Opens with the first heartbeats on their way.
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         world.config().round_trip_us() + 10_000
     }
 

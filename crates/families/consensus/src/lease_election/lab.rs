@@ -17,54 +17,29 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "lease-election",
     title: "Leader election with leases",
-    aliases: &["zookeeper-election", "etcd-election"],
-    family: "Consensus and leadership",
-    summary: "Servers line up at a registry, and the first one holds the lease. Then a paused leader wakes up and writes.",
-    topics: &[
-        "leader election",
-        "lease",
-        "session",
-        "ephemeral node",
-        "watch",
-        "herd effect",
-        "fencing token",
-        "zombie leader",
-        "stale write",
-        "split brain",
-        "GC pause",
-        "ZooKeeper",
-        "etcd",
-        "Consul",
-        "Chubby",
-    ],
-    prompt: ("Pause the leader.", "It has to keep renewing its lease. Freeze it, as a long garbage collection would."),
-    actions: &[action("Pause the leader", || vec![cmd::pause(cmd::LEADER)])],
-    hints: &[
-        hint(
-            Predicate::Given("pause"),
-            "{who} is paused.",
-            "Watch the countdown. When the lease expires, the registry wakes the next in line.",
-        ),
-        hint(
-            Predicate::Note("takeover"),
-            "{new} takes over.",
-            "{old} has no idea. It still has token {old#}, and was just about to write.",
-        )
-        .with_actions(&[action("Wake the old leader", || vec![cmd::resume(cmd::OLD_LEADER)])]),
-        hint(
-            Predicate::Note("fenced"),
-            "The stale write is rejected.",
-            "The election could not stop it, but the fencing token did. Now try a planned handover.",
-        )
-        .with_actions(&[action("Let the leader resign", || vec![cmd::request(cmd::LEADER, Op::Resign)])]),
-        hint(
-            Predicate::Note("elected"),
-            "{who} was next in line.",
-            "When a leader resigns, nobody has to wait for its lease to expire.",
-        )
-        .leads_to("the-old-leader-wakes-up"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Consensus and leadership",
+        summary: "Servers line up at a registry, and the first one holds the lease. Then a paused leader wakes up and writes.",
+        topics: &[
+            "leader election",
+            "lease",
+            "session",
+            "ephemeral node",
+            "watch",
+            "herd effect",
+            "fencing token",
+            "zombie leader",
+            "stale write",
+            "split brain",
+            "GC pause",
+            "ZooKeeper",
+            "etcd",
+            "Consul",
+            "Chubby",
+        ],
+        aliases: &["zookeeper-election", "etcd-election"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("A leader steps down before its session can expire, and the database rejects old tokens."),
         bug(Bugs::NO_FENCING),
@@ -80,34 +55,65 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    // Messages are slow enough to read.
-    opens_with: &[("latency-ms", "200..210")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("resign", "Resign", "A leader or candidate closes its session and leaves the queue."),
         op("campaign", "Campaign", "A node that has resigned opens a new session and joins the back of the queue."),
     ],
     metrics: ElectionMetrics::IDS,
-    speed: 0.33,
-    roles: Some(&Roles {
-        holder: "leader",
-        holds: "",
-        seeker: "candidate",
-        seeks: "waits",
-        number: "token",
-        turning: "Election",
-    }),
-    showcase: Showcase {
-        commands: || {
-            vec![cmd::set(LATENCY, 200).at_ms(500), cmd::pause("n1").at_ms(1_100), cmd::resume("n1").at_ms(4_200)]
-        },
-        from_us: 1_500_000,
-        until_us: 4_580_000,
-        still_us: 4_500_000,
-        speed: 0.4,
+    guide: GuideInfo {
+        prompt: (
+            "Pause the leader.",
+            "It has to keep renewing its lease. Freeze it, as a long garbage collection would.",
+        ),
+        actions: &[action("Pause the leader", || vec![cmd::pause(cmd::LEADER)])],
+        hints: &[
+            hint(
+                Predicate::Given("pause"),
+                "{who} is paused.",
+                "Watch the countdown. When the lease expires, the registry wakes the next in line.",
+            ),
+            hint(
+                Predicate::Note("takeover"),
+                "{new} takes over.",
+                "{old} has no idea. It still has token {old#}, and was just about to write.",
+            )
+            .with_actions(&[action("Wake the old leader", || vec![cmd::resume(cmd::OLD_LEADER)])]),
+            hint(
+                Predicate::Note("fenced"),
+                "The stale write is rejected.",
+                "The election could not stop it, but the fencing token did. Now try a planned handover.",
+            )
+            .with_actions(&[action("Let the leader resign", || vec![cmd::request(cmd::LEADER, Op::Resign)])]),
+            hint(
+                Predicate::Note("elected"),
+                "{who} was next in line.",
+                "When a leader resigns, nobody has to wait for its lease to expire.",
+            )
+            .leads_to("the-old-leader-wakes-up"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::QUEUE), LensKind::Pane(&panes::LEADERS)],
-    opening_lenses: &[LensKind::Pane(&panes::QUEUE), LensKind::Pane(&panes::LEADERS), LensKind::Checks],
+    opening: OpeningInfo {
+        // Messages are slow enough to read.
+        settings: &[("latency-ms", "200..210")],
+        speed: 0.33,
+        lenses: &[LensKind::Pane(&panes::QUEUE), LensKind::Pane(&panes::LEADERS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&panes::QUEUE), LensKind::Pane(&panes::LEADERS)],
+        roles: Some(&Roles {
+            holder: "leader",
+            holds: "",
+            seeker: "candidate",
+            seeks: "waits",
+            number: "token",
+            turning: "Election",
+        }),
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -216,7 +222,7 @@ impl Lab for ElectionLab {
         (number > 0).then(|| count(number as usize, "stale write") + " applied")
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         let config = world.config();
         let way_us = world.longest_way_us(NodeId(0), config.registry());
         (3 * way_us + config.write_us() + 50_000).clamp(400_000, 2_000_000)

@@ -3,6 +3,8 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("latency-ms", "200..210")],
+    speed: 0.33,
     named: "n",
     aliases: &[("reg", "zookeeper|etcd|consul|zk"), ("db", "db|storage")],
     nouns: "lease|session|leadership",

@@ -32,68 +32,32 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "paxos",
     title: "Paxos",
-    aliases: &["multi-paxos", "single-decree-paxos", "synod"],
-    alias_settings: &[
-        ("multi-paxos", &[("multi", "on")]),
-        ("single-decree-paxos", &[("multi", "off")]),
-        ("synod", &[("multi", "off")]),
-    ],
-    family: "Consensus and leadership",
-    summary: "Two proposers can outbid each other forever, but they can never get two different values chosen.",
-    topics: &[
-        "Multi-Paxos",
-        "prepare and promise",
-        "ballot",
-        "no-op",
-        "log gaps",
-        "dueling proposers",
-        "livelock",
-        "majority quorum",
-        "FLP",
-        "Paxos Made Simple",
-        "Chubby",
-        "Spanner",
-        "Ceph monitors",
-        "lightweight transactions",
-    ],
-    prompt: (
-        "Two proposers, one value to choose.",
-        "One wants 10 and the other 20. Watch them outbid each other, then end the duel.",
-    ),
-    actions: &[action("Add random backoff", || vec![cmd::set(Config::BACKOFF, true)])],
-    hints: &[
-        hint(
-            Predicate::Note("chosen"),
-            "{who} got a value chosen.",
-            "Backoff gave it time. Can the value change? Restart Proposer 2 and try 99.",
-        )
-        .with_actions(&[action("Restart and propose 99", || {
-            vec![cmd::cut("p1", "p2"), cmd::crash("p2"), cmd::restart("p2"), cmd::request("p2", Op::Propose(99))]
-        })]),
-        hint(
-            Predicate::Note("adopted"),
-            "The choice is final.",
-            "{who} found the old value in phase 1 and must propose it. More values need more slots.",
-        )
-        .with_actions(&[action("Run Multi-Paxos", || {
-            vec![
-                cmd::heal("p1", "p2"),
-                cmd::restart("p1"),
-                cmd::set(Config::MULTI, true),
-                cmd::request("p1", Op::Propose(31)),
-                cmd::request("p1", Op::Propose(32)),
-                cmd::request("p1", Op::Propose(33)),
-            ]
-        })]),
-        hint(
-            Predicate::Note("skipped-prepare"),
-            "{who} skips phase 1.",
-            "Its promises cover all later slots. Each value now takes one round trip, as in Raft.",
-        )
-        .leads_to("dueling-proposers"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(PROPOSE),
+    listing: ListingInfo {
+        family: "Consensus and leadership",
+        summary: "Two proposers can outbid each other forever, but they can never get two different values chosen.",
+        topics: &[
+            "Multi-Paxos",
+            "prepare and promise",
+            "ballot",
+            "no-op",
+            "log gaps",
+            "dueling proposers",
+            "livelock",
+            "majority quorum",
+            "FLP",
+            "Paxos Made Simple",
+            "Chubby",
+            "Spanner",
+            "Ceph monitors",
+            "lightweight transactions",
+        ],
+        aliases: &["multi-paxos", "single-decree-paxos", "synod"],
+        alias_settings: &[
+            ("multi-paxos", &[("multi", "on")]),
+            ("single-decree-paxos", &[("multi", "off")]),
+            ("synod", &[("multi", "off")]),
+        ],
+    },
     variants: &[
         correct(
             "Ballots are unique, promises are durable, and a proposer adopts the latest value that a majority reports.",
@@ -118,8 +82,6 @@ static INFO: LabInfo = LabInfo {
         param(Config::PIPELINE),
         param(Config::NEXT_ROUND),
     ],
-    given: Some(&given::GIVEN),
-    scenario: scenario::SCENARIO,
     ops: &[op(
         "propose",
         "Propose",
@@ -128,14 +90,62 @@ static INFO: LabInfo = LabInfo {
     .with(&[ops::number("Value", 7, (0, 999))])
     .for_any_node()],
     metrics: PaxosMetrics::IDS,
-    speed: 0.015,
-    showcase: Showcase { commands: Vec::new, from_us: 20_000, until_us: 134_000, still_us: 134_000, speed: 0.025 },
-    lenses: lab::lenses![
-        LensKind::Pane(&panes::ACCEPTORS),
-        LensKind::Pane(&panes::CHOSEN),
-        LensKind::Pane(&panes::DISKS)
-    ],
-    opening_lenses: &[LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN), LensKind::Checks],
+    guide: GuideInfo {
+        prompt: (
+            "Two proposers, one value to choose.",
+            "One wants 10 and the other 20. Watch them outbid each other, then end the duel.",
+        ),
+        actions: &[action("Add random backoff", || vec![cmd::set(Config::BACKOFF, true)])],
+        hints: &[
+            hint(
+                Predicate::Note("chosen"),
+                "{who} got a value chosen.",
+                "Backoff gave it time. Can the value change? Restart Proposer 2 and try 99.",
+            )
+            .with_actions(&[action("Restart and propose 99", || {
+                vec![cmd::cut("p1", "p2"), cmd::crash("p2"), cmd::restart("p2"), cmd::request("p2", Op::Propose(99))]
+            })]),
+            hint(
+                Predicate::Note("adopted"),
+                "The choice is final.",
+                "{who} found the old value in phase 1 and must propose it. More values need more slots.",
+            )
+            .with_actions(&[action("Run Multi-Paxos", || {
+                vec![
+                    cmd::heal("p1", "p2"),
+                    cmd::restart("p1"),
+                    cmd::set(Config::MULTI, true),
+                    cmd::request("p1", Op::Propose(31)),
+                    cmd::request("p1", Op::Propose(32)),
+                    cmd::request("p1", Op::Propose(33)),
+                ]
+            })]),
+            hint(
+                Predicate::Note("skipped-prepare"),
+                "{who} skips phase 1.",
+                "Its promises cover all later slots. Each value now takes one round trip, as in Raft.",
+            )
+            .leads_to("dueling-proposers"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(PROPOSE),
+        ..GuideInfo::DEFAULT
+    },
+    opening: OpeningInfo {
+        speed: 0.015,
+        lenses: &[LensKind::Pane(&panes::ACCEPTORS), LensKind::Pane(&panes::CHOSEN), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![
+            LensKind::Pane(&panes::ACCEPTORS),
+            LensKind::Pane(&panes::CHOSEN),
+            LensKind::Pane(&panes::DISKS)
+        ],
+        given: Some(&given::GIVEN),
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -257,7 +267,7 @@ impl Lab for PaxosLab {
         (slots > 0).then(|| count(slots, "slot") + " with two chosen values")
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Start)
     }
 

@@ -22,52 +22,21 @@ const TO_AND_NUMBER: &[ArgInfo] = &[node("To", "n4"), ops::number("Sequence numb
 static INFO: LabInfo = LabInfo {
     id: "pbft",
     title: "Byzantine faults: PBFT",
-    aliases: &["byzantine", "bft"],
-    family: "Consensus and leadership",
-    summary: "You are the traitor: tell your peers different things. Three honest replicas still agree, and replace you.",
-    topics: &[
-        "Byzantine fault tolerance",
-        "Byzantine generals",
-        "traitor",
-        "equivocation",
-        "view change",
-        "3f+1",
-        "Castro and Liskov",
-    ],
-    prompt: (
-        "You are the primary. Can you make the others disagree?",
-        "Lie to them, or long-press a message to change it.",
-    ),
-    actions: &[action("Tell them different things", || vec![cmd::request(cmd::LEADER, Op::LieToPeers)])
-        .then_watch("Watch what you tell each of them about the next payment.")],
-    prompt_allows: &["pay"],
-    hints: &[
-        hint(
-            Predicate::Note("equivocated"),
-            "As the traitor, you told them different things.",
-            "They compare notes. Only one version can get a quorum.",
-        ),
-        hint(
-            Predicate::Note("exposed"),
-            "{who} has caught you.",
-            "You signed two requests with one number, and it shows both to the others.",
-        ),
-        hint(
-            Predicate::Note("became-primary"),
-            "{who} replaces you as the primary.",
-            "That is a view change. Can you at least fool the client?",
-        )
-        .with_actions(&[action("Lie to the client", || vec![cmd::request("n1", Op::LieToClients)])]),
-        hint(
-            Predicate::Note("replies-differ"),
-            "Your reply is outvoted.",
-            "The client waits for more matching replies than there can be traitors.",
-        )
-        .within_ms(1_500)
-        .leads_to("byzantine-explained"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Consensus and leadership",
+        summary: "You are the traitor: tell your peers different things. Three honest replicas still agree, and replace you.",
+        topics: &[
+            "Byzantine fault tolerance",
+            "Byzantine generals",
+            "traitor",
+            "equivocation",
+            "view change",
+            "3f+1",
+            "Castro and Liskov",
+        ],
+        aliases: &["byzantine", "bft"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Any two quorums share an honest replica, as long as fewer than a third are traitors."),
         // Of four replicas, a majority is a proper quorum.
@@ -84,21 +53,6 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         params::IN_ORDER.by_default(1),
     ],
-    opens_with: &[("clients", "1"), ("pay-every-ms", "300")],
-    plain_names: CITIES,
-    scenario: ScenarioInfo {
-        traffic: &["pay-every-ms"],
-        needs_load: true,
-        nouns: "payment|request",
-        phrases: &[
-            Phrase::new("lie to clients|lie to client", "lie-to-clients").sets(PAYMENTS),
-            Phrase::new("lie to peers|lie|equivocate|betray", "lie-to-peers").sets(PAYMENTS),
-            Phrase::new("stay silent|go silent", "stay-silent").sets(PAYMENTS),
-        ],
-        events: &[("caught|exposed", "exposed"), ("new view|enters a new view", "entered-view")],
-        states: &[("traitor|a traitor|byzantine", "traitor"), ("honest", "honest"), ("changing view", "changing-view")],
-        ..ScenarioInfo::DEFAULT
-    },
     ops: &[
         op("pay", "Pay Bob", "The client asks the replicas to pay Bob $10.").for_any_node().sent_to(&["c"]),
         op("lie-to-peers", "Lie to peers", "The replica tells some of its peers to pay Eve instead.").fault(),
@@ -125,24 +79,77 @@ static INFO: LabInfo = LabInfo {
             .fault(),
     ],
     metrics: PbftMetrics::IDS,
-    speed: 0.06,
-    roles: Some(&Roles {
-        holder: "primary",
-        holds: "",
-        seeker: "backup",
-        seeks: "changes view",
-        number: "view",
-        turning: "View change",
-    }),
-    showcase: Showcase {
-        commands: || vec![cmd::set(Config::CLIENTS, 1).at_ms(0), cmd::request("n1", Op::LieToPeers).at_ms(1)],
-        from_us: 10_000,
-        until_us: 400_000,
-        still_us: 54_000,
-        speed: 0.06,
+    guide: GuideInfo {
+        prompt: (
+            "You are the primary. Can you make the others disagree?",
+            "Lie to them, or long-press a message to change it.",
+        ),
+        actions: &[action("Tell them different things", || vec![cmd::request(cmd::LEADER, Op::LieToPeers)])
+            .then_watch("Watch what you tell each of them about the next payment.")],
+        hints: &[
+            hint(
+                Predicate::Note("equivocated"),
+                "As the traitor, you told them different things.",
+                "They compare notes. Only one version can get a quorum.",
+            ),
+            hint(
+                Predicate::Note("exposed"),
+                "{who} has caught you.",
+                "You signed two requests with one number, and it shows both to the others.",
+            ),
+            hint(
+                Predicate::Note("became-primary"),
+                "{who} replaces you as the primary.",
+                "That is a view change. Can you at least fool the client?",
+            )
+            .with_actions(&[action("Lie to the client", || vec![cmd::request("n1", Op::LieToClients)])]),
+            hint(
+                Predicate::Note("replies-differ"),
+                "Your reply is outvoted.",
+                "The client waits for more matching replies than there can be traitors.",
+            )
+            .within_ms(1_500)
+            .leads_to("byzantine-explained"),
+        ],
+        prompt_allows: &["pay"],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::LOGS)],
-    opening_lenses: &[LensKind::Pane(&panes::LOGS), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[("clients", "1"), ("pay-every-ms", "300")],
+        names: CITIES,
+        speed: 0.06,
+        lenses: &[LensKind::Pane(&panes::LOGS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("clients", "1"), ("pay-every-ms", "300")],
+        speed: 0.06,
+        traffic: &["pay-every-ms"],
+        needs_load: true,
+        nouns: "payment|request",
+        phrases: &[
+            Phrase::new("lie to clients|lie to client", "lie-to-clients").sets(PAYMENTS),
+            Phrase::new("lie to peers|lie|equivocate|betray", "lie-to-peers").sets(PAYMENTS),
+            Phrase::new("stay silent|go silent", "stay-silent").sets(PAYMENTS),
+        ],
+        events: &[("caught|exposed", "exposed"), ("new view|enters a new view", "entered-view")],
+        states: &[("traitor|a traitor|byzantine", "traitor"), ("honest", "honest"), ("changing view", "changing-view")],
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&panes::LOGS)],
+        roles: Some(&Roles {
+            holder: "primary",
+            holds: "",
+            seeker: "backup",
+            seeks: "changes view",
+            number: "view",
+            turning: "View change",
+        }),
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -249,7 +256,7 @@ impl Lab for PbftLab {
         }
     }
 
-    fn opening_us(_: &World<Node>) -> u64 {
+    fn opening_us(_: LabContext<'_, Self>) -> u64 {
         2 * FIRST_PAYMENT_US
     }
 

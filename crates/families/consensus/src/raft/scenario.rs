@@ -6,8 +6,9 @@ use super::kv::KvRet;
 use super::{Raft, Ret};
 
 pub(crate) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("clients", "0"), ("write-every-ms", "0"), ("ask-nearest", "on")],
+    speed: 0.05,
     traffic: &["write-every-ms"],
-    settings: &[("clients", "0")],
     store: Some(Store::new("put", "get", &[])),
     nouns: "entry",
     phrases: &[

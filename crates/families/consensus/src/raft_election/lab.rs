@@ -1,7 +1,7 @@
 //! Raft: leader election, as a lab.
 
 use crate::raft::common::panes::{HISTORY, LOG, STATES};
-use crate::raft::common::{self as raft, CORRECT, RaftLab, guide, put};
+use crate::raft::common::{self as raft, CORRECT, RaftLab, guide};
 use crate::raft::{Bugs, Config, RaftMetrics};
 use lab::prelude::*;
 
@@ -13,19 +13,13 @@ static INFO: LabInfo = LabInfo {
     id: "raft-election",
     revision: 4,
     title: "Raft: leader election",
-    aliases: &["leader-election"],
-    family: "Consensus and leadership",
-    summary: "Five servers elect a leader; cut it off, and the majority elects another.",
-    topics: &["split brain", "quorum", "consensus", "etcd", "network partition", "pre-vote"],
-    prompt: (
-        "These servers elect one leader. Can you get two?",
-        "Once one has won the vote, draw a line to cut it off.",
-    ),
-    actions: &[guide::PARTITION],
-    prompt_allows: &["cut", "partition", "heal", "put"],
-    hints: &[guide::CUT_OFF, guide::TWO_LEADERS, guide::ONE_LEADER.leads_to("cut-the-leader-off")],
-    purposes: raft::ELECTION_PURPOSES,
-    workload: Some(raft::WORKLOAD),
+    listing: ListingInfo {
+        family: "Consensus and leadership",
+        summary: "Five servers elect a leader; cut it off, and the majority elects another.",
+        topics: &["split brain", "quorum", "consensus", "etcd", "network partition", "pre-vote"],
+        aliases: &["leader-election"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         CORRECT,
         bug(Bugs::FORGETS_VOTE),
@@ -62,11 +56,6 @@ static INFO: LabInfo = LabInfo {
         param(Config::LEARNERS),
         param(Config::FOLLOWER_READS),
     ],
-    given: Some(&raft::GIVEN),
-    sites: Some(&raft::SITES),
-    plain_names: CITIES,
-    opens_with: guide::OPENS_WITH,
-    scenario: crate::raft::scenario::SCENARIO,
     ops: &[
         raft::TIME_OUT,
         raft::TRANSFER,
@@ -80,38 +69,43 @@ static INFO: LabInfo = LabInfo {
         raft::FORCE_NEW_CLUSTER,
     ],
     metrics: RaftMetrics::IDS,
-    speed: raft::SPEED,
-    roles: Some(&raft::ROLES),
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::CLIENTS, 2).at_ms(0),
-                cmd::set(Config::WRITE_EVERY_MS, 0).at_ms(0),
-                cmd::set(Config::ASK_NEAREST, true).at_ms(0),
-                cmd::partition(&[&["n2", "n3", "c2"], &["n1", "n4", "n5", "c1"]]).at_ms(300),
-                put("c2", 7).at_ms(550),
-                put("c1", 9).at_ms(550),
-                cmd::heal_all().at_ms(1_100),
-            ]
-        },
-        from_us: 130_000,
-        until_us: 1_400_000,
-        still_us: 690_000,
-        speed: 0.15,
+    guide: GuideInfo {
+        prompt: (
+            "These servers elect one leader. Can you get two?",
+            "Once one has won the vote, draw a line to cut it off.",
+        ),
+        actions: &[guide::PARTITION],
+        hints: &[guide::CUT_OFF, guide::TWO_LEADERS, guide::ONE_LEADER.leads_to("cut-the-leader-off")],
+        prompt_allows: &["cut", "partition", "heal", "put"],
+        purposes: raft::ELECTION_PURPOSES,
+        workload: Some(raft::WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: &[
-        LensKind::Checks,
-        LensKind::Metrics,
-        LensKind::Pane(&STATES),
-        LensKind::SpaceTime,
-        LensKind::Comparison,
-        LensKind::Wire,
-        LensKind::Code,
-        LensKind::Inspector,
-        LensKind::Pane(&LOG),
-        LensKind::Pane(&HISTORY),
-        LensKind::Story,
-    ],
-    opening_lenses: &[LensKind::Checks, LensKind::Story],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: guide::OPENS_WITH,
+        names: CITIES,
+        speed: raft::SPEED,
+        lenses: &[LensKind::Checks, LensKind::Story],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: crate::raft::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: &[
+            LensKind::Checks,
+            LensKind::Metrics,
+            LensKind::Pane(&STATES),
+            LensKind::SpaceTime,
+            LensKind::Comparison,
+            LensKind::Wire,
+            LensKind::Code,
+            LensKind::Inspector,
+            LensKind::Pane(&LOG),
+            LensKind::Pane(&HISTORY),
+            LensKind::Story,
+        ],
+        roles: Some(&raft::ROLES),
+        given: Some(&raft::GIVEN),
+        sites: Some(&raft::SITES),
+        ..Capabilities::DEFAULT
+    },
 };

@@ -17,48 +17,27 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "state-machine",
     title: "Replicated state machine",
-    aliases: &["state-machine-replication", "replicated-state-machine", "smr"],
-    family: "Consensus and leadership",
-    summary: "Replicas that apply the same commands in the same order reach the same state. One call to now() makes them diverge.",
-    topics: &[
-        "determinism",
-        "nondeterminism",
-        "total order",
-        "atomic broadcast",
-        "replay",
-        "snapshot",
-        "replica divergence",
-        "active replication",
-        "statement-based replication",
-        "Temporal",
-        "Schneider",
-        "event sourcing",
-        "CQRS",
-    ],
-    prompt: (
-        "Can identical replicas diverge?",
-        "Each one runs the commands from a shared log. What if its code calls now()?",
-    ),
-    actions: &[action("Call now()", || vec![cmd::set(Config::LOCAL_CLOCK, true)])],
-    hints: &[
-        hint(
-            Predicate::Note("read-clock"),
-            "The clock is an input outside the log.",
-            "Compare the times that the replicas store. Would replaying the log repair one?",
-        )
-        .once(Predicate::figure_at_least(0, 1))
-        .expecting_violation()
-        .with_actions(&[action("Restart Replica B", || vec![cmd::crash("n2"), cmd::restart("n2")])]),
-        hint(
-            Predicate::Note("replayed"),
-            "Replay needs deterministic code too.",
-            "With now(), each replay gives a new state. The fix: use the timestamp in the command.",
-        )
-        .expecting_violation()
-        .leads_to("one-clock-read"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Consensus and leadership",
+        summary: "Replicas that apply the same commands in the same order reach the same state. One call to now() makes them diverge.",
+        topics: &[
+            "determinism",
+            "nondeterminism",
+            "total order",
+            "atomic broadcast",
+            "replay",
+            "snapshot",
+            "replica divergence",
+            "active replication",
+            "statement-based replication",
+            "Temporal",
+            "Schneider",
+            "event sourcing",
+            "CQRS",
+        ],
+        aliases: &["state-machine-replication", "replicated-state-machine", "smr"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Replicas apply commands in log order, and take the time from the command."),
         bug(Bugs::READS_THE_CLOCK),
@@ -72,24 +51,56 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[("command-every-ms", "400")],
-    scenario: ScenarioInfo { named: "n", traffic: &["command-every-ms"], ..ScenarioInfo::DEFAULT },
     ops: &[
         op("start", "Send start", "Moves the job from INIT or STOPPED to STARTED."),
         op("stop", "Send stop", "Moves the job from STARTED to STOPPED, and adds up how long it ran."),
         op("ping", "Send ping", "A no-op: it goes into the log and changes nothing."),
     ],
     metrics: MachineMetrics::IDS,
-    speed: 0.1,
-    showcase: Showcase {
-        commands: || vec![cmd::set(Config::LOCAL_CLOCK, true).at_ms(2_200)],
-        from_us: 1_650_000,
-        until_us: 2_950_000,
-        still_us: 2_790_000,
-        speed: 0.2,
+    guide: GuideInfo {
+        prompt: (
+            "Can identical replicas diverge?",
+            "Each one runs the commands from a shared log. What if its code calls now()?",
+        ),
+        actions: &[action("Call now()", || vec![cmd::set(Config::LOCAL_CLOCK, true)])],
+        hints: &[
+            hint(
+                Predicate::Note("read-clock"),
+                "The clock is an input outside the log.",
+                "Compare the times that the replicas store. Would replaying the log repair one?",
+            )
+            .once(Predicate::figure_at_least(0, 1))
+            .expecting_violation()
+            .with_actions(&[action("Restart Replica B", || vec![cmd::crash("n2"), cmd::restart("n2")])]),
+            hint(
+                Predicate::Note("replayed"),
+                "Replay needs deterministic code too.",
+                "With now(), each replay gives a new state. The fix: use the timestamp in the command.",
+            )
+            .expecting_violation()
+            .leads_to("one-clock-read"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::MACHINES), LensKind::Pane(&panes::COMMANDS)],
-    opening_lenses: &[LensKind::Pane(&panes::MACHINES), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[("command-every-ms", "400")],
+        speed: 0.1,
+        lenses: &[LensKind::Pane(&panes::MACHINES), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("command-every-ms", "400")],
+        speed: 0.1,
+        named: "n",
+        traffic: &["command-every-ms"],
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&panes::MACHINES), LensKind::Pane(&panes::COMMANDS)],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -169,7 +180,7 @@ impl Lab for MachineLab {
         }
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 20_000, |_, timer| timer == Timer::Workload)
     }
 

@@ -18,64 +18,31 @@ static INFO: LabInfo = LabInfo {
     id: "cap",
     revision: 2,
     title: "The CAP theorem",
-    aliases: &["cap-theorem", "pacelc"],
-    family: "Consistency",
-    summary: "During a network partition, a ticket shop must either turn customers away or risk selling a seat twice.",
-    topics: &[
-        "consistency or availability",
-        "partition tolerance",
-        "network partition",
-        "CP or AP",
-        "stale read",
-        "double booking",
-        "PACELC",
-        "pick two",
-        "Brewer",
-        "overselling",
-        "reconciliation",
-        "majority quorum",
-        "Paxos",
-        "Spanner",
-        "Cassandra",
-        "DynamoDB",
-        "inventory",
-    ],
-    prompt: (
-        "What if London loses the network?",
-        "The sites sell seats for the same show, and a majority agrees on each sale.",
-    ),
-    actions: &[action("Cut London off", || vec![cut_london_off(), cmd::request("n1", Op::Buy)])],
-    hints: &[
-        hint(
-            Predicate::Given("partition"),
-            "The network is partitioned.",
-            "Watch the smaller side. Can it still sell a seat?",
-        ),
-        hint(
-            Predicate::Note("refused"),
-            "{who} turned a customer away.",
-            "This store is CP: consistent in a partition, even if it must refuse. What if it sold?",
-        )
-        .with_actions(&[action("Sell anyway", || {
-            vec![cmd::set(Config::STORE, Store::Ap), cmd::request("n1", Op::Buy)]
-        })]),
-        hint(
-            Predicate::Given("store"),
-            "Now the store chooses availability.",
-            "Each site trusts its own copy. Wait for a double sale, then heal the partition.",
-        )
-        .expecting_violation()
-        .with_actions(&[action("Heal", || vec![cmd::heal_all()])]),
-        hint(
-            Predicate::Note("apologises"),
-            "The sites discover the double sales.",
-            "Their copies agree again, but some customers have paid and get no seat.",
-        )
-        .expecting_violation()
-        .leads_to("healing-sends-the-bill"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Consistency",
+        summary: "During a network partition, a ticket shop must either turn customers away or risk selling a seat twice.",
+        topics: &[
+            "consistency or availability",
+            "partition tolerance",
+            "network partition",
+            "CP or AP",
+            "stale read",
+            "double booking",
+            "PACELC",
+            "pick two",
+            "Brewer",
+            "overselling",
+            "reconciliation",
+            "majority quorum",
+            "Paxos",
+            "Spanner",
+            "Cassandra",
+            "DynamoDB",
+            "inventory",
+        ],
+        aliases: &["cap-theorem", "pacelc"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct(
             "On the CP store, a site sells a seat once a majority agrees. Majorities overlap, so no seat is sold twice.",
@@ -97,33 +64,59 @@ static INFO: LabInfo = LabInfo {
         param(Config::SEATING),
         param(Config::READ_PERCENT),
     ],
-    // The majority has time to finish a sale that the cut interrupts, and its own, before the next customer competes.
-    plain_settings: &[("customer-every-ms", "1500")],
-    opens_with: &[("seating", "reserved"), ("stock", "500"), ("customer-every-ms", "900"), ("latency-ms", "48..50")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("buy", "Buy a seat", "A customer of this site buys one seat."),
         op("read", "Read the sales", "A customer asks this site how many seats are sold."),
     ],
     metrics: ShopMetrics::IDS,
-    speed: 0.08,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::SEATING, Seating::Reserved).at_ms(0),
-                cmd::set(Config::STORE, Store::Ap).at_ms(0),
-                cmd::set(LATENCY, 48..=50).at_ms(0),
-                cmd::partition(&[&["n1"], &["n2", "n3"]]).at_ms(780),
-            ]
-        },
-        from_us: 600_000,
-        until_us: 1_800_000,
-        still_us: 1_700_000,
-        speed: 0.2,
+    guide: GuideInfo {
+        prompt: (
+            "What if London loses the network?",
+            "The sites sell seats for the same show, and a majority agrees on each sale.",
+        ),
+        actions: &[action("Cut London off", || vec![cut_london_off(), cmd::request("n1", Op::Buy)])],
+        hints: &[
+            hint(
+                Predicate::Given("partition"),
+                "The network is partitioned.",
+                "Watch the smaller side. Can it still sell a seat?",
+            ),
+            hint(
+                Predicate::Note("refused"),
+                "{who} turned a customer away.",
+                "This store is CP: consistent in a partition, even if it must refuse. What if it sold?",
+            )
+            .with_actions(&[action("Sell anyway", || {
+                vec![cmd::set(Config::STORE, Store::Ap), cmd::request("n1", Op::Buy)]
+            })]),
+            hint(
+                Predicate::Given("store"),
+                "Now the store chooses availability.",
+                "Each site trusts its own copy. Wait for a double sale, then heal the partition.",
+            )
+            .expecting_violation()
+            .with_actions(&[action("Heal", || vec![cmd::heal_all()])]),
+            hint(
+                Predicate::Note("apologises"),
+                "The sites discover the double sales.",
+                "Their copies agree again, but some customers have paid and get no seat.",
+            )
+            .expecting_violation()
+            .leads_to("healing-sends-the-bill"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::BOOKS)],
-    opening_lenses: &[LensKind::Pane(&panes::BOOKS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        // The majority has time to finish a sale that the cut interrupts, and its own, before the next customer competes.
+        settings: &[("seating", "reserved"), ("stock", "500"), ("customer-every-ms", "1500"), ("latency-ms", "48..50")],
+        speed: 0.08,
+        lenses: &[LensKind::Pane(&panes::BOOKS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&panes::BOOKS)], ..Capabilities::DEFAULT },
 };
 
 /// The color of the seats that a site sells.
@@ -201,7 +194,7 @@ impl Lab for ShopLab {
         (number > 0).then(|| count(number as usize, "seat") + " oversold")
     }
 
-    fn opening_us(world: &World<Site>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 20_000, |_, timer| timer == Timer::Customer)
     }
 

@@ -5,6 +5,8 @@ use lab::prelude::*;
 use super::Site;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("seating", "reserved"), ("stock", "500"), ("customer-every-ms", "900"), ("latency-ms", "48..50")],
+    speed: 0.08,
     traffic: &["customer-every-ms"],
     setting_words: &[("mode|consistency", "store")],
     nouns: "seat|ticket",

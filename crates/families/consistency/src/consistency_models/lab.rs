@@ -15,75 +15,34 @@ pub static ENTRY: Entry = Entry::of::<TalkLab>(&INFO);
 /// The times for which the scene shows an event.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
-/// The latency of the slow link from Alice's replica to Carol's.
-const SLOW_LINK_MS: u64 = 800;
-
 pub(super) static INFO: LabInfo = LabInfo {
     id: "consistency-models",
-    title: "Consistency models",
-    aliases: &["consistency-levels", "strong-consistency"],
-    alias_settings: &[("strong-consistency", &[("store", "strong")])],
     revision: 2,
-    family: "Consistency",
-    summary: "One conversation on four stores. See what each guarantees, and which one shows an answer before its question.",
-    topics: &[
-        "linearizability",
-        "sequential consistency",
-        "causal consistency",
-        "eventual consistency",
-        "session guarantees",
-        "sticky sessions",
-        "consistent prefix",
-        "replication lag",
-        "read your writes",
-        "monotonic reads",
-        "stale read",
-        "Jepsen",
-        "MongoDB",
-        "Cosmos DB",
-        "ZooKeeper",
-        "etcd",
-    ],
-    prompt: (
-        "Can an answer arrive before its question?",
-        "Alice asks, the others answer. An eventual store is not linearizable: reads can be stale.",
-    ),
-    actions: &[action("Cut a link and ask", || {
-        vec![
-            cmd::set(Config::STORE, Store::Eventual),
-            cmd::set(Config::STICKY, true),
-            cmd::set(Config::THREAD_EVERY_MS, 0),
-            cmd::cut("n1", "n3").one_way(),
-            cmd::request("c1", Op::Write),
-        ]
-    })
-    .then_watch("Alice’s question cannot reach Carol’s replica, but Bob’s answer can. Watch Carol.")],
-    hints: &[
-        hint(
-            Predicate::Note("misses-comment"),
-            "{who} sees an answer but no question.",
-            "Eventual consistency allows that. It only promises that the replicas agree in the end.",
-        )
-        .within_ms(4_000)
-        .with_actions(&[action("Heal the link", || vec![cmd::heal_all()])]),
-        hint(
-            Predicate::Note("wrote"),
-            "The question has arrived at last.",
-            "A causal store never shows an answer first. Cut the link again, and ask there.",
-        )
-        .with_actions(&[action("Use the causal store", || {
-            vec![cmd::set(Config::STORE, Store::Causal), cmd::cut("n1", "n3").one_way(), cmd::request("c1", Op::Write)]
-        })]),
-        hint(
-            Predicate::Note("waits"),
-            "{who} holds a message back.",
-            "A write stays hidden until everything that its author had seen has arrived too.",
-        )
-        .within_ms(4_000)
-        .leads_to("the-answer-before-the-question"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    title: "Consistency models",
+    listing: ListingInfo {
+        family: "Consistency",
+        summary: "One conversation on four stores. See what each guarantees, and which one shows an answer before its question.",
+        topics: &[
+            "linearizability",
+            "sequential consistency",
+            "causal consistency",
+            "eventual consistency",
+            "session guarantees",
+            "sticky sessions",
+            "consistent prefix",
+            "replication lag",
+            "read your writes",
+            "monotonic reads",
+            "stale read",
+            "Jepsen",
+            "MongoDB",
+            "Cosmos DB",
+            "ZooKeeper",
+            "etcd",
+        ],
+        aliases: &["consistency-levels", "strong-consistency"],
+        alias_settings: &[("strong-consistency", &[("store", "strong")])],
+    },
     variants: &[
         correct("Each store keeps its own guarantees; the strong one keeps them all."),
         bug(Bugs::REPLY_BEFORE_COMMENT).with(&[("store", Setting::number(Store::Causal as u64))]),
@@ -98,37 +57,79 @@ pub(super) static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[("store", "eventual"), ("sticky", "on"), ("latency-ms", "40..50"), ("thread-every-ms", "2000")],
     ops: &[
         op("write", "Post", "Alice posts a new question; Bob or Carol answers in their current thread.").for_any_node(),
         op("edit", "Edit", "A client edits its message in its current thread.").for_any_node(),
         op("read", "Read", "A client reads its current thread.").for_any_node(),
     ],
     metrics: TalkMetrics::IDS,
-    speed: 0.1,
-    showcase: Showcase {
-        commands: || {
+    guide: GuideInfo {
+        prompt: (
+            "Can an answer arrive before its question?",
+            "Alice asks, the others answer. An eventual store is not linearizable: reads can be stale.",
+        ),
+        actions: &[action("Cut a link and ask", || {
             vec![
-                cmd::set(Config::STORE, Store::Eventual).at_ms(0),
-                cmd::set(Config::STICKY, true).at_ms(0),
-                cmd::set(LATENCY, 40..=50).at_ms(0),
-                cmd::delay("n1", "n3", SLOW_LINK_MS).one_way().at_ms(0),
-                cmd::request("c1", Op::Write).at_ms(0),
+                cmd::set(Config::STORE, Store::Eventual),
+                cmd::set(Config::STICKY, true),
+                cmd::set(Config::THREAD_EVERY_MS, 0),
+                cmd::cut("n1", "n3").one_way(),
+                cmd::request("c1", Op::Write),
             ]
-        },
-        from_us: 0,
-        until_us: 700_000,
-        still_us: 600_000,
-        speed: 0.15,
+        })
+        .then_watch("Alice’s question cannot reach Carol’s replica, but Bob’s answer can. Watch Carol.")],
+        hints: &[
+            hint(
+                Predicate::Note("misses-comment"),
+                "{who} sees an answer but no question.",
+                "Eventual consistency allows that. It only promises that the replicas agree in the end.",
+            )
+            .within_ms(4_000)
+            .with_actions(&[action("Heal the link", || vec![cmd::heal_all()])]),
+            hint(
+                Predicate::Note("wrote"),
+                "The question has arrived at last.",
+                "A causal store never shows an answer first. Cut the link again, and ask there.",
+            )
+            .with_actions(&[action("Use the causal store", || {
+                vec![
+                    cmd::set(Config::STORE, Store::Causal),
+                    cmd::cut("n1", "n3").one_way(),
+                    cmd::request("c1", Op::Write),
+                ]
+            })]),
+            hint(
+                Predicate::Note("waits"),
+                "{who} holds a message back.",
+                "A write stays hidden until everything that its author had seen has arrived too.",
+            )
+            .within_ms(4_000)
+            .leads_to("the-answer-before-the-question"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![
-        LensKind::Pane(&panes::THREADS),
-        LensKind::Pane(&panes::GUARANTEES),
-        LensKind::Pane(&HISTORY),
-        LensKind::Pane(&panes::STORES)
-    ],
-    opening_lenses: &[LensKind::Pane(&panes::THREADS), LensKind::Pane(&panes::GUARANTEES), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[("store", "eventual"), ("sticky", "on"), ("latency-ms", "40..50"), ("thread-every-ms", "2000")],
+        speed: 0.1,
+        lenses: &[LensKind::Pane(&panes::THREADS), LensKind::Pane(&panes::GUARANTEES), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("store", "eventual"), ("sticky", "on"), ("latency-ms", "40..50"), ("thread-every-ms", "2000")],
+        speed: 0.1,
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities {
+        lenses: lab::lenses![
+            LensKind::Pane(&panes::THREADS),
+            LensKind::Pane(&panes::GUARANTEES),
+            LensKind::Pane(&HISTORY),
+            LensKind::Pane(&panes::STORES)
+        ],
+        ..Capabilities::DEFAULT
+    },
 };
 
 /// The time in which a sweep injects faults, and the quiet time after it, in µs.
@@ -197,7 +198,7 @@ impl Lab for TalkLab {
         (number > 0).then(|| count(number as usize, "read") + " showed an answer without its question")
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 20_000, |_, timer| timer == Timer::Thread)
     }
 

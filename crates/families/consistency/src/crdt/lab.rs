@@ -23,94 +23,41 @@ const ITEM: ArgInfo = text("Item", "milk", 20);
 
 const ALL_EDITS_ARE_EVERYWHERE: Predicate = Predicate::figure_at_most(0, 0);
 
+/// The stage draws each value once, below its replica, with an ID on each word.
+pub(super) const LARGE_VALUES: ParamInfo = display_option("large-values", "Draw values large", false);
+
 static INFO: LabInfo = LabInfo {
     id: "crdt",
     title: "CRDTs",
-    aliases: &["crdts", "conflict-free-replicated-data-types"],
-    family: "Consistency",
-    summary: "Conflict-free replicated data types: every replica accepts writes, even offline, and they all converge.",
-    topics: &[
-        "CRDT",
-        "replicated data types",
-        "convergence",
-        "causal delivery",
-        "tombstones",
-        "strong eventual consistency",
-        "collaborative editing",
-        "offline first",
-        "local first",
-        "merge conflicts",
-        "last write wins",
-        "lost update",
-        "RGA",
-        "OR-set",
-        "PN-counter",
-        "G-counter",
-        "LWW-register",
-        "Yjs",
-        "Automerge",
-        "Riak",
-        "Redis Enterprise",
-    ],
-    prompt: (
-        "CRDTs merge edits without a server.",
-        "Three people each keep a copy of one shopping list. What if two edit?",
-    ),
-    actions: &[action("Alice and Bob type", || {
-        vec![
-            cmd::set(Config::TYPE, Type::Text),
-            cmd::set(Config::UPDATE_EVERY_MS, 0),
-            cmd::request("n1", Op::Insert(0, "milk ".into())),
-            cmd::request("n2", Op::Insert(0, "eggs ".into())),
-        ]
-    })
-    .then_watch("At the same moment, Alice adds milk and Bob adds eggs. Each sends the edit around.")],
-    hints: &[
-        hint(
-            Predicate::Note("merged"),
-            "Every copy has both edits, in the same order.",
-            "Each edit has a unique ID, and every copy puts the higher ID first. And offline?",
-        )
-        .once(ALL_EDITS_ARE_EVERYWHERE)
-        .with_actions(&[action("Cut Alice off and type", || {
-            vec![
-                cmd::request("n1", Op::Insert(0, "tea ".into())),
-                cmd::request("n2", Op::Insert(0, "jam ".into())),
-                // Comes last, so that the next hint waits for the user. The edits are still being written to disk.
-                cmd::partition(&[&["n1"], &["n2", "n3"]]),
-            ]
-        })]),
-        hint(
-            Predicate::Given("partition"),
-            "Alice is offline, and the copies differ.",
-            "She added tea while Bob added jam. Nobody had to wait. Whose edit will survive?",
-        )
-        .with_actions(&[action("Reconnect Alice", || vec![cmd::heal_all()])
-            .then_watch("The copies exchange their edits. Watch the three lists.")]),
-        hint(
-            Predicate::Note("merged"),
-            "The copies are equal again, and no edit is lost.",
-            "Copies of a conflict-free replicated data type (CRDT) always converge. And one value?",
-        )
-        .once(ALL_EDITS_ARE_EVERYWHERE)
-        .with_actions(&[action("Pick a shopping day", || {
-            vec![
-                cmd::set(Config::TYPE, Type::Register),
-                cmd::request("n1", Op::Write("Mon".into())),
-                cmd::request("n2", Op::Write("Fri".into())),
-            ]
-        })
-        .then_watch("Alice picks Monday while Bob picks Friday. Which day will the copies keep?")]),
-        hint(
-            Predicate::Note("replaced"),
-            "The copies agree, but one value can keep only one edit.",
-            "This CRDT’s rule is last write wins. If two are equally new, the author’s ID decides.",
-        )
-        .once(Predicate::figure_at_least(1, 1))
-        .leads_to("equal-without-asking"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Consistency",
+        summary: "Conflict-free replicated data types: every replica accepts writes, even offline, and they all converge.",
+        topics: &[
+            "CRDT",
+            "replicated data types",
+            "convergence",
+            "causal delivery",
+            "tombstones",
+            "strong eventual consistency",
+            "collaborative editing",
+            "offline first",
+            "local first",
+            "merge conflicts",
+            "last write wins",
+            "lost update",
+            "RGA",
+            "OR-set",
+            "PN-counter",
+            "G-counter",
+            "LWW-register",
+            "Yjs",
+            "Automerge",
+            "Riak",
+            "Redis Enterprise",
+        ],
+        aliases: &["crdts", "conflict-free-replicated-data-types"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("States merge in any order, and text edits wait for the edits they depend on."),
         bug(Bugs::COUNTER_BY_LAST_WRITE).with(&[("type", Setting::number(Type::Counter as u64))]),
@@ -126,12 +73,8 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
         param(Config::OWN_WORDS),
-        param(Config::LARGE_VALUES),
+        LARGE_VALUES,
     ],
-    // A word that two replicas generate would look like a faulty merge.
-    opens_with: &[("latency-ms", "130..150"), ("update-every-ms", "0"), ("own-words", "on")],
-    plain_settings: &[("large-values", "on")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("insert", "Type", "Inserts text into the replica’s text.")
             .with(&[POSITION, ops::typed("Text", "milk ", 200)]),
@@ -147,26 +90,77 @@ static INFO: LabInfo = LabInfo {
         op("write", "Write register", "Replaces the value of the register.").with(&[text("Value", "red", 20)]),
     ],
     metrics: CrdtMetrics::IDS,
-    speed: 0.2,
-    showcase: Showcase {
-        commands: || {
+    guide: GuideInfo {
+        prompt: (
+            "CRDTs merge edits without a server.",
+            "Three people each keep a copy of one shopping list. What if two edit?",
+        ),
+        actions: &[action("Alice and Bob type", || {
             vec![
-                cmd::set(Config::UPDATE_EVERY_MS, 0).at_ms(0),
-                cmd::set(LATENCY, 130..=150).at_ms(0),
-                cmd::request("n3", Op::Insert(0, "tea ".into())).at_ms(100),
-                cmd::partition(&[&["n1"], &["n2", "n3"]]).at_ms(400),
-                cmd::request("n1", Op::Insert(0, "milk ".into())).at_ms(500),
-                cmd::request("n2", Op::Insert(0, "eggs ".into())).at_ms(600),
-                cmd::heal_all().at_ms(1_000),
+                cmd::set(Config::TYPE, Type::Text),
+                cmd::set(Config::UPDATE_EVERY_MS, 0),
+                cmd::request("n1", Op::Insert(0, "milk ".into())),
+                cmd::request("n2", Op::Insert(0, "eggs ".into())),
             ]
-        },
-        from_us: 400_000,
-        until_us: 1_900_000,
-        still_us: 1_800_000,
-        speed: 0.2,
+        })
+        .then_watch("At the same moment, Alice adds milk and Bob adds eggs. Each sends the edit around.")],
+        hints: &[
+            hint(
+                Predicate::Note("merged"),
+                "Every copy has both edits, in the same order.",
+                "Each edit has a unique ID, and every copy puts the higher ID first. And offline?",
+            )
+            .once(ALL_EDITS_ARE_EVERYWHERE)
+            .with_actions(&[action("Cut Alice off and type", || {
+                vec![
+                    cmd::request("n1", Op::Insert(0, "tea ".into())),
+                    cmd::request("n2", Op::Insert(0, "jam ".into())),
+                    // Comes last, so that the next hint waits for the user. The edits are still being written to disk.
+                    cmd::partition(&[&["n1"], &["n2", "n3"]]),
+                ]
+            })]),
+            hint(
+                Predicate::Given("partition"),
+                "Alice is offline, and the copies differ.",
+                "She added tea while Bob added jam. Nobody had to wait. Whose edit will survive?",
+            )
+            .with_actions(&[action("Reconnect Alice", || vec![cmd::heal_all()])
+                .then_watch("The copies exchange their edits. Watch the three lists.")]),
+            hint(
+                Predicate::Note("merged"),
+                "The copies are equal again, and no edit is lost.",
+                "Copies of a conflict-free replicated data type (CRDT) always converge. And one value?",
+            )
+            .once(ALL_EDITS_ARE_EVERYWHERE)
+            .with_actions(&[action("Pick a shopping day", || {
+                vec![
+                    cmd::set(Config::TYPE, Type::Register),
+                    cmd::request("n1", Op::Write("Mon".into())),
+                    cmd::request("n2", Op::Write("Fri".into())),
+                ]
+            })
+            .then_watch("Alice picks Monday while Bob picks Friday. Which day will the copies keep?")]),
+            hint(
+                Predicate::Note("replaced"),
+                "The copies agree, but one value can keep only one edit.",
+                "This CRDT’s rule is last write wins. If two are equally new, the author’s ID decides.",
+            )
+            .once(Predicate::figure_at_least(1, 1))
+            .leads_to("equal-without-asking"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&REPLICAS)],
-    opening_lenses: &[LensKind::Pane(&REPLICAS), LensKind::Checks],
+    opening: OpeningInfo {
+        // A word that two replicas generate would look like a faulty merge.
+        settings: &[("latency-ms", "130..150"), ("update-every-ms", "0"), ("own-words", "on"), ("large-values", "on")],
+        speed: 0.2,
+        lenses: &[LensKind::Pane(&REPLICAS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&REPLICAS)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 
@@ -244,7 +238,7 @@ impl Lab for CrdtLab {
         })
     }
 
-    fn opening_us(world: &World<Replica>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         // The page opens with the first update on its way.
         let first_us = before_first(world, 0, |_, timer| timer == Timer::Update);
         if world.config().update_us == 0 { first_us } else { first_us + 50_000 }

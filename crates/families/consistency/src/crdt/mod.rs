@@ -57,9 +57,6 @@ struct Config {
     /// Each replica generates words of its own, so that the text has none twice.
     #[param(title = "Each replica types its own words", default = false)]
     own_words: bool,
-    /// The stage draws each value once, below its replica, with an ID on each word.
-    #[param(title = "Draw values large", default = false)]
-    large_values: bool,
     bugs: Bugs,
 }
 

@@ -5,6 +5,8 @@ use lab::prelude::*;
 use super::{Replica, Type};
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("latency-ms", "130..150"), ("update-every-ms", "0"), ("own-words", "on")],
+    speed: 0.2,
     traffic: &["update-every-ms"],
     nouns: "counter|like|cart|item|list",
     store: Some(Store::new("write", "", &["Register"])),

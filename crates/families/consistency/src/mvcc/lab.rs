@@ -56,65 +56,36 @@ const fn level(
 pub(super) static INFO: LabInfo = LabInfo {
     id: "mvcc",
     title: "MVCC and isolation levels",
-    aliases: &["isolation-levels", "snapshot-isolation", "write-skew"],
-    alias_settings: &[("snapshot-isolation", &[("isolation", "snapshot")])],
-    family: "Consistency",
-    summary: "Two doctors each check that the other is on call, and both leave. See write skew under snapshot isolation, and two fixes.",
-    topics: &[
-        "multi-version concurrency control",
-        "transactions",
-        "ACID",
-        "serializable",
-        "repeatable read",
-        "read committed",
-        "dirty read",
-        "lost update",
-        "phantom read",
-        "SSI",
-        "SELECT FOR UPDATE",
-        "row lock",
-        "pessimistic locking",
-        "serialization failure",
-        "vacuum",
-        "PostgreSQL",
-        "MySQL",
-        "Oracle",
-        "CockroachDB",
-        "Hermitage",
-        "Elle",
-        "race condition",
-    ],
-    prompt: ("Two doctors want to leave.", "One must stay on call. Lower the isolation to Snapshot, and let both ask."),
-    actions: &[action("Let both leave", both_leave_under_snapshot_isolation)
-        .then_watch("One must stay. So each now counts the doctors on call, and leaves only if there are two.")],
-    hints: &[
-        hint(
-            Predicate::Note("committed"),
-            "With both commits, nobody is left on call.",
-            "The rule is that one doctor must stay, but each checked it alone. Ask the auditor.",
-        )
-        .with_actions(&[action("Count the doctors", count_doctors)]),
-        hint(
-            Predicate::Note("nobody-on-call"),
-            "The auditor found nobody on call.",
-            "That is write skew. Bring both back, and have them lock the rows that they count.",
-        )
-        .with_actions(&[action("Retry with FOR UPDATE", retry_with_locks)
-            .then_watch("Both come back on call. Then each tries to leave again, and locks the rows first.")]),
-        hint(
-            Predicate::Note("lock-wait"),
-            "One transaction waits for a row lock.",
-            "SELECT FOR UPDATE locks the rows that it returns, until the transaction ends.",
-        ),
-        hint(
-            Predicate::Note("refused"),
-            "A transaction was aborted.",
-            "A row changed after its snapshot. The retry gets a new snapshot, and sees the change.",
-        )
-        .leads_to("two-correct-doctors"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Consistency",
+        summary: "Two doctors each check that the other is on call, and both leave. See write skew under snapshot isolation, and two fixes.",
+        topics: &[
+            "multi-version concurrency control",
+            "transactions",
+            "ACID",
+            "serializable",
+            "repeatable read",
+            "read committed",
+            "dirty read",
+            "lost update",
+            "phantom read",
+            "SSI",
+            "SELECT FOR UPDATE",
+            "row lock",
+            "pessimistic locking",
+            "serialization failure",
+            "vacuum",
+            "PostgreSQL",
+            "MySQL",
+            "Oracle",
+            "CockroachDB",
+            "Hermitage",
+            "Elle",
+            "race condition",
+        ],
+        aliases: &["isolation-levels", "snapshot-isolation", "write-skew"],
+        alias_settings: &[("snapshot-isolation", &[("isolation", "snapshot")])],
+    },
     variants: &[
         correct("Each isolation level keeps its promise. The default is serializable snapshot isolation."),
         level(
@@ -148,9 +119,6 @@ pub(super) static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    // The isolation level is not among these, because it would override the level of a variant that is chosen later.
-    opens_with: &[("begin-every-ms", "0"), ("latency-ms", "10..11")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("begin", "Begin", "Begins a transaction, which stays open until it commits or aborts.").for_any_node(),
         op("read", "Read", "Reads a row. If no transaction is open, one begins.").with(&[ROW]).for_any_node(),
@@ -178,19 +146,55 @@ pub(super) static INFO: LabInfo = LabInfo {
             .for_any_node(),
     ],
     metrics: MvccMetrics::IDS,
-    speed: 0.015,
-    showcase: Showcase {
-        commands: || {
-            let quiet = [cmd::set(Config::BEGIN_EVERY_MS, 0), cmd::set(LATENCY, 10..=11)];
-            quiet.into_iter().chain(both_leave_under_snapshot_isolation()).map(|command| command.at_ms(0)).collect()
-        },
-        from_us: 0,
-        until_us: 130_000,
-        still_us: 102_000,
-        speed: 0.02,
+    guide: GuideInfo {
+        prompt: (
+            "Two doctors want to leave.",
+            "One must stay on call. Lower the isolation to Snapshot, and let both ask.",
+        ),
+        actions: &[action("Let both leave", both_leave_under_snapshot_isolation)
+            .then_watch("One must stay. So each now counts the doctors on call, and leaves only if there are two.")],
+        hints: &[
+            hint(
+                Predicate::Note("committed"),
+                "With both commits, nobody is left on call.",
+                "The rule is that one doctor must stay, but each checked it alone. Ask the auditor.",
+            )
+            .with_actions(&[action("Count the doctors", count_doctors)]),
+            hint(
+                Predicate::Note("nobody-on-call"),
+                "The auditor found nobody on call.",
+                "That is write skew. Bring both back, and have them lock the rows that they count.",
+            )
+            .with_actions(&[action("Retry with FOR UPDATE", retry_with_locks)
+                .then_watch("Both come back on call. Then each tries to leave again, and locks the rows first.")]),
+            hint(
+                Predicate::Note("lock-wait"),
+                "One transaction waits for a row lock.",
+                "SELECT FOR UPDATE locks the rows that it returns, until the transaction ends.",
+            ),
+            hint(
+                Predicate::Note("refused"),
+                "A transaction was aborted.",
+                "A row changed after its snapshot. The retry gets a new snapshot, and sees the change.",
+            )
+            .leads_to("two-correct-doctors"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&TRANSACTIONS), LensKind::Pane(&VERSIONS), LensKind::Pane(&DEPENDENCIES)],
-    opening_lenses: &[LensKind::Pane(&TRANSACTIONS), LensKind::Checks],
+    opening: OpeningInfo {
+        // The isolation level is not among these, because it would override the level of a variant that is chosen later.
+        settings: &[("begin-every-ms", "0"), ("latency-ms", "10..11")],
+        speed: 0.015,
+        lenses: &[LensKind::Pane(&TRANSACTIONS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&TRANSACTIONS), LensKind::Pane(&VERSIONS), LensKind::Pane(&DEPENDENCIES)],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -304,7 +308,7 @@ impl Lab for MvccLab {
         Some(if is_prevented_now { list + " under the earlier isolation level" } else { list })
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 5_000, |_, timer| timer == Timer::Turn)
     }
 

@@ -3,6 +3,8 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("begin-every-ms", "0"), ("latency-ms", "10..11")],
+    speed: 0.015,
     named: "c",
     traffic: &["begin-every-ms"],
     nouns: "transaction",

@@ -50,31 +50,13 @@ static INFO: LabInfo = LabInfo {
     id: "own-node",
     revision: 2,
     title: "Write your own node",
-    aliases: &["script", "maelstrom"],
-    family: "Your own",
-    summary: "Write a node in JavaScript, let a search find its bug, step back through it, and share it as a link.",
-    topics: &["javascript", "editor", "gossip glomers", "jepsen", "deterministic simulation testing", "abd"],
-    prompt: (
-        "Every node runs the script in the editor.",
-        "Cut one off and watch it catch up, or let Find a bug try thousands of faults.",
-    ),
-    actions: &[action("Cut off n1", || vec![cmd::cut("n1", "n2"), cmd::cut("n1", "n3")])],
-    prompt_allows: &["cut", "partition"],
-    hints: &[
-        hint(
-            Predicate::Given("cut"),
-            "Messages on a cut link are lost.",
-            "The checks that need a healthy network are suspended until it heals.",
-        )
-        .with_actions(&[action("Heal the links", || vec![cmd::heal_all()])]),
-        hint(
-            Predicate::Given("heal-all"),
-            "Now the script has to recover.",
-            "Find a bug tries many more faults. Open… has four templates with a bug each.",
-        )
-        .leads_to("own-node"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Your own",
+        summary: "Write a node in JavaScript, let a search find its bug, step back through it, and share it as a link.",
+        topics: &["javascript", "editor", "gossip glomers", "jepsen", "deterministic simulation testing", "abd"],
+        aliases: &["script", "maelstrom"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("The nodes run your script, or else the workload's starter script."),
         template!(
@@ -113,34 +95,53 @@ static INFO: LabInfo = LabInfo {
         .for_any_node()
         .sent_to(&["c1", "c2", "c3", "c4"])],
     metrics: ScriptMetrics::IDS,
-    speed: 0.1,
-    roles: Some(&Roles {
-        holder: "leader",
-        holds: "",
-        seeker: "candidate",
-        seeks: "candidate",
-        number: "term",
-        turning: "Election",
-    }),
-    showcase: Showcase {
-        from_us: 200_000,
-        until_us: 1_800_000,
-        still_us: 1_005_000,
-        speed: 0.1,
-        ..LabInfo::BASE.showcase
+    guide: GuideInfo {
+        prompt: (
+            "Every node runs the script in the editor.",
+            "Cut one off and watch it catch up, or let Find a bug try thousands of faults.",
+        ),
+        actions: &[action("Cut off n1", || vec![cmd::cut("n1", "n2"), cmd::cut("n1", "n3")])],
+        hints: &[
+            hint(
+                Predicate::Given("cut"),
+                "Messages on a cut link are lost.",
+                "The checks that need a healthy network are suspended until it heals.",
+            )
+            .with_actions(&[action("Heal the links", || vec![cmd::heal_all()])]),
+            hint(
+                Predicate::Given("heal-all"),
+                "Now the script has to recover.",
+                "Find a bug tries many more faults. Open… has four templates with a bug each.",
+            )
+            .leads_to("own-node"),
+        ],
+        prompt_allows: &["cut", "partition"],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: &[
-        LensKind::Script,
-        LensKind::Pane(&CONSOLE),
-        LensKind::Checks,
-        LensKind::Metrics,
-        LensKind::Inspector,
-        LensKind::SpaceTime,
-        LensKind::Wire,
-        LensKind::Story,
-    ],
-    opening_lenses: &[LensKind::Script, LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo { speed: 0.1, lenses: &[LensKind::Script, LensKind::Checks], ..OpeningInfo::DEFAULT },
+    scenario: ScenarioInfo { speed: 0.1, ..ScenarioInfo::DEFAULT },
+    capabilities: Capabilities {
+        lenses: &[
+            LensKind::Script,
+            LensKind::Pane(&CONSOLE),
+            LensKind::Checks,
+            LensKind::Metrics,
+            LensKind::Inspector,
+            LensKind::SpaceTime,
+            LensKind::Wire,
+            LensKind::Story,
+        ],
+        roles: Some(&Roles {
+            holder: "leader",
+            holds: "",
+            seeker: "candidate",
+            seeks: "candidate",
+            number: "term",
+            turning: "Election",
+        }),
+        ..Capabilities::DEFAULT
+    },
 };
 
 /// Faults end this long before the load does, so that the cluster has its whole recovery time before the final reads.
@@ -229,7 +230,7 @@ impl Lab for ScriptLab {
         }
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 10_000, |_, timer| timer == Timer::NextRequest)
     }
 

@@ -22,21 +22,27 @@ const TITLE_CHARS_MAX: usize = 40;
 const INFO: LabInfo = LabInfo {
     // `Run::is_recording` goes by this id.
     id: "recording",
-    family: "Your own",
-    purposes: PURPOSES,
+    listing: ListingInfo { family: "Your own", ..ListingInfo::DEFAULT },
     variants: &[correct("The nodes repeat what the test has recorded.")],
-    speed: 0.2,
-    lenses: &[
-        LensKind::Pane(&VERDICT),
-        LensKind::Pane(&PLOTS),
-        LensKind::Pane(&STDERR),
-        LensKind::Pane(&MESSAGES),
-        LensKind::Checks,
-        LensKind::SpaceTime,
-        LensKind::Wire,
-        LensKind::Story,
-    ],
-    opening_lenses: &[LensKind::Pane(&PLOTS), LensKind::Pane(&STDERR)],
+    guide: GuideInfo { purposes: PURPOSES, ..GuideInfo::DEFAULT },
+    opening: OpeningInfo {
+        speed: 0.2,
+        lenses: &[LensKind::Pane(&PLOTS), LensKind::Pane(&STDERR)],
+        ..OpeningInfo::DEFAULT
+    },
+    capabilities: Capabilities {
+        lenses: &[
+            LensKind::Pane(&VERDICT),
+            LensKind::Pane(&PLOTS),
+            LensKind::Pane(&STDERR),
+            LensKind::Pane(&MESSAGES),
+            LensKind::Checks,
+            LensKind::SpaceTime,
+            LensKind::Wire,
+            LensKind::Story,
+        ],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -58,7 +64,7 @@ fn loaded(run: RunConfig<'_>) -> Loaded {
     found.expect("only `open` makes this lab")
 }
 
-/// Reads the JSON that `netsplit open` serves, and returns a lab that replays it. The lab's showcase spans the whole test.
+/// Reads the JSON that `netsplit open` serves, and returns a lab that replays it.
 ///
 /// # Errors
 ///
@@ -69,8 +75,8 @@ pub fn open(text: &str) -> Result<&'static Entry, InputError> {
     let (heading, text) = words::prompt(&recording);
     let info: &LabInfo = Box::leak(Box::new(LabInfo {
         title: format!("Test {}", clip(&recording.title, TITLE_CHARS_MAX)).leak(),
-        prompt: (heading, text.leak()),
-        showcase: Showcase { until_us: recording.end_us, ..INFO.showcase },
+        guide: GuideInfo { prompt: (heading, text.leak()), ..INFO.guide },
+        capabilities: Capabilities { recorded_until_us: recording.end_us, ..INFO.capabilities },
         ..INFO
     }));
     let (properties, schedules) = (oracle::properties(&recording), schedule::schedules(&recording).into());

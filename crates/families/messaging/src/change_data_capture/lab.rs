@@ -26,45 +26,28 @@ static INFO: LabInfo = LabInfo {
     id: "change-data-capture",
     revision: 2,
     title: "Change data capture",
-    aliases: &["cdc"],
-    family: "Messaging and events",
-    summary: "A connector copies a table by polling, and silently misses deletes and late commits. Reading the transaction log misses nothing.",
-    topics: &[
-        "CDC",
-        "Debezium",
-        "Kafka Connect",
-        "PostgreSQL",
-        "logical replication",
-        "replication slot",
-        "binlog",
-        "WAL",
-        "polling",
-        "high-water mark",
-        "trigger",
-        "snapshot",
-        "search index",
-        "ETL",
-    ],
-    prompt: ("Will the copy see a delete?", "A connector captures the table’s changes and applies them to a copy."),
-    actions: &[action("Delete a row", || vec![cmd::request("n1", Op::Delete)])],
-    hints: &[
-        hint(
-            Predicate::Given("delete"),
-            "The row is gone from the table.",
-            "The log and triggers record a delete. Polling never sees one, so its copy keeps the row.",
-        )
-        .with_actions(&[action("Commit late", || vec![cmd::request("n1", Op::CommitLate)])])
-        .expecting_violation(),
-        hint(
-            Predicate::Given("commit-late"),
-            "A row commits with an old timestamp.",
-            "Polling asks only for newer timestamps, and can miss it. The log and triggers cannot.",
-        )
-        .expecting_violation()
-        .leads_to("change-data-capture"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Messaging and events",
+        summary: "A connector copies a table by polling, and silently misses deletes and late commits. Reading the transaction log misses nothing.",
+        topics: &[
+            "CDC",
+            "Debezium",
+            "Kafka Connect",
+            "PostgreSQL",
+            "logical replication",
+            "replication slot",
+            "binlog",
+            "WAL",
+            "polling",
+            "high-water mark",
+            "trigger",
+            "snapshot",
+            "search index",
+            "ETL",
+        ],
+        aliases: &["cdc"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("The connector saves its offset only after the copy has the changes, and the copy ignores repeats."),
         bug(Bugs::POLL_BY_TIMESTAMP).with(&[("scenario", Setting::number(Workload::Script as u64))]),
@@ -87,9 +70,6 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[("capture", "poll"), ("poll-ms", "2000"), ("write-every-ms", "1300"), ("latency-ms", "280..300")],
-    plain_settings: &[("capture", "log")],
-    scenario: ScenarioInfo { traffic: &["write-every-ms"], needs_load: true, ..ScenarioInfo::DEFAULT },
     ops: &[
         op("insert", "Insert a row", "The database inserts a new row.").sent_to(&["n1"]),
         op("update", "Update a row", "The database updates a random row.").sent_to(&["n1"]),
@@ -98,20 +78,42 @@ static INFO: LabInfo = LabInfo {
             .sent_to(&["n1"]),
     ],
     metrics: CaptureMetrics::IDS,
-    speed: 0.45,
-    showcase: Showcase {
-        commands: || {
-            let settings = INFO.opens_with.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0));
-            let changes = [(Op::CommitLate, 13_900), (Op::Delete, 14_300)];
-            settings.chain(changes.map(|(op, time_ms)| cmd::request("n1", op).at_ms(time_ms))).collect()
-        },
-        from_us: 11_500_000,
-        until_us: 16_000_000,
-        still_us: 14_720_000,
-        speed: 0.8,
+    guide: GuideInfo {
+        prompt: ("Will the copy see a delete?", "A connector captures the table’s changes and applies them to a copy."),
+        actions: &[action("Delete a row", || vec![cmd::request("n1", Op::Delete)])],
+        hints: &[
+            hint(
+                Predicate::Given("delete"),
+                "The row is gone from the table.",
+                "The log and triggers record a delete. Polling never sees one, so its copy keeps the row.",
+            )
+            .with_actions(&[action("Commit late", || vec![cmd::request("n1", Op::CommitLate)])])
+            .expecting_violation(),
+            hint(
+                Predicate::Given("commit-late"),
+                "A row commits with an old timestamp.",
+                "Polling asks only for newer timestamps, and can miss it. The log and triggers cannot.",
+            )
+            .expecting_violation()
+            .leads_to("change-data-capture"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::ROWS)],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[("capture", "log"), ("poll-ms", "2000"), ("write-every-ms", "1300"), ("latency-ms", "280..300")],
+        speed: 0.45,
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("capture", "poll"), ("poll-ms", "2000"), ("write-every-ms", "1300"), ("latency-ms", "280..300")],
+        speed: 0.45,
+        traffic: &["write-every-ms"],
+        needs_load: true,
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&panes::ROWS)], ..Capabilities::DEFAULT },
 };
 
 /// A sweep injects faults for this long, which covers the script.
@@ -203,7 +205,7 @@ impl Lab for CaptureLab {
     }
 
     /// Opens once the copy has its snapshot, which takes four messages.
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         world.flights().first().map_or(0, |flight| 5 * flight.due_us).min(1_500_000)
     }
 

@@ -28,51 +28,21 @@ static INFO: LabInfo = LabInfo {
     id: "cqrs",
     revision: 2,
     title: "CQRS",
-    family: "Messaging and events",
-    summary: "Write to a stream, read from models that lag behind it, and trade stale reads for latency.",
-    topics: &[
-        "command query responsibility segregation",
-        "read model",
-        "projection lag",
-        "materialized view",
-        "read your writes",
-        "eventual consistency",
-        "Kafka",
-        "EventStoreDB",
-    ],
-    prompt: (
-        "CQRS keeps reads fast and apart from writes.",
-        "Command query responsibility segregation: queries read ready-made views.",
-    ),
-    actions: &[action("Deposit 100", || vec![cmd::request("c1", Op::Deposit(100))])
-        .then_watch("The command (blue) writes to the store. The query (green) reads a ready-made total.")],
-    hints: &[
-        hint(
-            Predicate::Note("answered-early"),
-            "The query was fast, but got the old balance.",
-            "That is the price: views apply each event a little later. It is eventual consistency.",
-        )
-        .once(Predicate::figure_at_least(0, 1))
-        .with_actions(&[action("Make the next query wait", || {
-            vec![cmd::set(Config::WAIT_FOR_VERSION, true), cmd::request("c1", Op::Deposit(100))]
-        })
-        .then_watch("The client deposits again. This time, the view holds the query until it has caught up.")]),
-        hint(
-            Predicate::Note("released"),
-            "This query waited until the view caught up.",
-            "The answer is right, but slower. A view is only a copy, so you can even throw it away.",
-        )
-        .with_actions(&[action("Rebuild the balance", || vec![cmd::request("n2", Op::Rebuild)])
-            .then_watch("The balance view starts from 0, and reads all events again.")]),
-        hint(
-            Predicate::Note("rebuilt"),
-            "The view was rebuilt from the store’s events.",
-            "This is CQRS: one model takes the writes, and each kind of read gets its own fast view.",
-        )
-        .leads_to("cqrs"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Messaging and events",
+        summary: "Write to a stream, read from models that lag behind it, and trade stale reads for latency.",
+        topics: &[
+            "command query responsibility segregation",
+            "read model",
+            "projection lag",
+            "materialized view",
+            "read your writes",
+            "eventual consistency",
+            "Kafka",
+            "EventStoreDB",
+        ],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("A query waits until its read model has the version that it needs, and each update is atomic."),
         bug(Bugs::SHARED_MAP).with(WAITING),
@@ -89,14 +59,6 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[
-        ("clients", "1"),
-        ("write-every-ms", "0"),
-        ("project-after-ms", "700..900"),
-        ("latency-ms", "100..100"),
-        ("wait-for-version", "off"),
-    ],
-    scenario: ScenarioInfo { traffic: &["write-every-ms"], ..ScenarioInfo::DEFAULT },
     ops: &[
         op("deposit", "Deposit", "A client deposits money, and then queries the balance.")
             .with(AMOUNT)
@@ -111,25 +73,67 @@ static INFO: LabInfo = LabInfo {
         op("rebuild", "Rebuild", "A read model is emptied, and replays the stream.").sent_to(&["n2", "n3"]),
     ],
     metrics: CqrsMetrics::IDS,
-    speed: 0.2,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::CLIENTS, 1).at_ms(0),
-                cmd::set(Config::WRITE_EVERY_MS, 0).at_ms(0),
-                cmd::set(Config::PROJECT_AFTER_MS, 700..=900).at_ms(0),
-                cmd::set(LATENCY, 100..=100).at_ms(0),
-                cmd::request("c1", Op::Deposit(100)).at_ms(500),
-            ]
-        },
-        from_us: 650_000,
-        until_us: 1_300_000,
-        still_us: 1_250_000,
-        speed: 0.15,
+    guide: GuideInfo {
+        prompt: (
+            "CQRS keeps reads fast and apart from writes.",
+            "Command query responsibility segregation: queries read ready-made views.",
+        ),
+        actions: &[action("Deposit 100", || vec![cmd::request("c1", Op::Deposit(100))])
+            .then_watch("The command (blue) writes to the store. The query (green) reads a ready-made total.")],
+        hints: &[
+            hint(
+                Predicate::Note("answered-early"),
+                "The query was fast, but got the old balance.",
+                "That is the price: views apply each event a little later. It is eventual consistency.",
+            )
+            .once(Predicate::figure_at_least(0, 1))
+            .with_actions(&[action("Make the next query wait", || {
+                vec![cmd::set(Config::WAIT_FOR_VERSION, true), cmd::request("c1", Op::Deposit(100))]
+            })
+            .then_watch("The client deposits again. This time, the view holds the query until it has caught up.")]),
+            hint(
+                Predicate::Note("released"),
+                "This query waited until the view caught up.",
+                "The answer is right, but slower. A view is only a copy, so you can even throw it away.",
+            )
+            .with_actions(&[action("Rebuild the balance", || vec![cmd::request("n2", Op::Rebuild)])
+                .then_watch("The balance view starts from 0, and reads all events again.")]),
+            hint(
+                Predicate::Note("rebuilt"),
+                "The view was rebuilt from the store’s events.",
+                "This is CQRS: one model takes the writes, and each kind of read gets its own fast view.",
+            )
+            .leads_to("cqrs"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&MODELS)],
-    opening_lenses: &[LensKind::Pane(&MODELS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[
+            ("clients", "1"),
+            ("write-every-ms", "0"),
+            ("project-after-ms", "700..900"),
+            ("latency-ms", "100..100"),
+            ("wait-for-version", "off"),
+        ],
+        speed: 0.2,
+        lenses: &[LensKind::Pane(&MODELS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[
+            ("clients", "1"),
+            ("write-every-ms", "0"),
+            ("project-after-ms", "700..900"),
+            ("latency-ms", "100..100"),
+            ("wait-for-version", "off"),
+        ],
+        speed: 0.2,
+        traffic: &["write-every-ms"],
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&MODELS)], ..Capabilities::DEFAULT },
 };
 
 /// A sweep injects faults for `CHAOS_US`, then heals everything and runs for `CALM_US` more: past the deadline for catching up.
@@ -213,7 +217,7 @@ impl Lab for CqrsLab {
     }
 
     /// Opens once the read models have caught up with the history.
-    fn opening_us(_: &World<Node>) -> u64 {
+    fn opening_us(_: LabContext<'_, Self>) -> u64 {
         300_000
     }
 

@@ -32,58 +32,26 @@ pub(super) static INFO: LabInfo = LabInfo {
     id: "delivery-guarantees",
     revision: 2,
     title: "Delivery guarantees",
-    aliases: &["exactly-once", "webhooks"],
-    alias_settings: &[("exactly-once", &[("guarantee", "deduplicated")])],
-    family: "Messaging and events",
-    summary: "Crash a worker between an effect and its acknowledgment, and see the effect get lost or doubled.",
-    topics: &[
-        "at-most-once",
-        "at-least-once",
-        "exactly-once processing",
-        "deduplication",
-        "idempotent consumer",
-        "webhook",
-        "visibility timeout",
-        "redelivery",
-        "head-of-line blocking",
-        "Kafka",
-        "RabbitMQ",
-        "SQS",
-    ],
-    prompt: (
-        "Each event should charge a card once.",
-        "A worker charges the card, then acknowledges the event. What if it crashes in between?",
-    ),
-    actions: &[action("Crash after the charge", || crash_under(Guarantee::AtLeastOnce, CrashPoint::AfterEffect))
-        .then_watch("The worker crashes after its next charge. Watch what becomes of that event.")],
-    hints: &[
-        hint(
-            Predicate::Note("repeated"),
-            "At least once can mean twice.",
-            "The queue got no ack, so it delivered the event again. What if the worker acks first?",
-        )
-        .with_actions(&[action("Ack first, then crash", || {
-            crash_under(Guarantee::AtMostOnce, CrashPoint::BeforeEffect)
-        })
-        .then_watch("The worker acks the next event, and crashes before the charge. Watch that event.")]),
-        hint(
-            Predicate::Note("dropped"),
-            "At most once can mean never.",
-            "No place for the ack is safe. So ack last, and let Payments recognize a repeat.",
-        )
-        .with_actions(&[action("Deduplicate, then crash", || {
-            crash_under(Guarantee::Deduplicated, CrashPoint::AfterEffect)
-        })
-        .then_watch("The worker crashes after its next charge again. Watch Payments get the repeat.")]),
-        hint(
-            Predicate::Note("deduplicated"),
-            "That is exactly-once processing.",
-            "Delivery is still at least once, but the effect is idempotent. Try the other crash points.",
-        )
-        .leads_to("where-to-ack"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Messaging and events",
+        summary: "Crash a worker between an effect and its acknowledgment, and see the effect get lost or doubled.",
+        topics: &[
+            "at-most-once",
+            "at-least-once",
+            "exactly-once processing",
+            "deduplication",
+            "idempotent consumer",
+            "webhook",
+            "visibility timeout",
+            "redelivery",
+            "head-of-line blocking",
+            "Kafka",
+            "RabbitMQ",
+            "SQS",
+        ],
+        aliases: &["exactly-once", "webhooks"],
+        alias_settings: &[("exactly-once", &[("guarantee", "deduplicated")])],
+    },
     variants: &[
         correct("The receiver acknowledges after it enqueues, leases expire, and each guarantee keeps its promise."),
         bug(Bugs::ACK_BEFORE_ENQUEUE),
@@ -107,15 +75,6 @@ pub(super) static INFO: LabInfo = LabInfo {
         LATENCY,
         DISK_SYNC.by_default_range(0, 0),
     ],
-    opens_with: &[
-        ("guarantee", "at-least-once"),
-        ("crash-every", "1"),
-        ("restart-ms", "500"),
-        ("lease-ms", "1200"),
-        ("send-every-ms", "3000"),
-        ("latency-ms", "120..120"),
-    ],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("send", "Send events", "The sender posts this many events at once.")
             .with(&[ops::number("Events", 1, (1, 1_000))])
@@ -130,26 +89,58 @@ pub(super) static INFO: LabInfo = LabInfo {
             .sent_to(&["c1"]),
     ],
     metrics: DeliveryMetrics::IDS,
-    speed: 0.4,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(LATENCY, 120..=120).at_ms(0),
-                cmd::set(Config::SEND_EVERY_MS, 0).at_ms(0),
-                cmd::set(Config::GUARANTEE, Guarantee::AtLeastOnce).at_ms(0),
-                cmd::set(Config::CRASH_AT, CrashPoint::AfterEffect).at_ms(0),
-                cmd::set(Config::CRASH_EVERY, 3).at_ms(0),
-                cmd::request("c1", Op::Send(3)).at_ms(0),
-            ]
-        },
-        from_us: 2_300_000,
-        until_us: 5_000_000,
-        still_us: 4_800_000,
-        speed: 0.5,
+    guide: GuideInfo {
+        prompt: (
+            "Each event should charge a card once.",
+            "A worker charges the card, then acknowledges the event. What if it crashes in between?",
+        ),
+        actions: &[action("Crash after the charge", || crash_under(Guarantee::AtLeastOnce, CrashPoint::AfterEffect))
+            .then_watch("The worker crashes after its next charge. Watch what becomes of that event.")],
+        hints: &[
+            hint(
+                Predicate::Note("repeated"),
+                "At least once can mean twice.",
+                "The queue got no ack, so it delivered the event again. What if the worker acks first?",
+            )
+            .with_actions(&[action("Ack first, then crash", || {
+                crash_under(Guarantee::AtMostOnce, CrashPoint::BeforeEffect)
+            })
+            .then_watch("The worker acks the next event, and crashes before the charge. Watch that event.")]),
+            hint(
+                Predicate::Note("dropped"),
+                "At most once can mean never.",
+                "No place for the ack is safe. So ack last, and let Payments recognize a repeat.",
+            )
+            .with_actions(&[action("Deduplicate, then crash", || {
+                crash_under(Guarantee::Deduplicated, CrashPoint::AfterEffect)
+            })
+            .then_watch("The worker crashes after its next charge again. Watch Payments get the repeat.")]),
+            hint(
+                Predicate::Note("deduplicated"),
+                "That is exactly-once processing.",
+                "Delivery is still at least once, but the effect is idempotent. Try the other crash points.",
+            )
+            .leads_to("where-to-ack"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&EVENTS)],
-    opening_lenses: &[LensKind::Pane(&EVENTS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[
+            ("guarantee", "at-least-once"),
+            ("crash-every", "1"),
+            ("restart-ms", "500"),
+            ("lease-ms", "1200"),
+            ("send-every-ms", "3000"),
+            ("latency-ms", "120..120"),
+        ],
+        speed: 0.4,
+        lenses: &[LensKind::Pane(&EVENTS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&EVENTS)], ..Capabilities::DEFAULT },
 };
 
 /// A sweep injects faults for `CHAOS_US`, then heals everything and runs for `CALM_US` more.
@@ -238,7 +229,7 @@ impl Lab for DeliveryLab {
         describe_damage(&[(duplicates, "double charge"), (lost_results, "lost result")])
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 50_000, |_, timer| timer == Timer::Send)
     }
 

@@ -25,41 +25,12 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "event-sourcing",
     title: "Event sourcing",
-    family: "Messaging and events",
-    summary: "Store an account as a stream of events, and stop a double spend with an expected version.",
-    topics: &["event store", "optimistic concurrency", "snapshot", "projection", "outbox", "EventStoreDB", "Kafka"],
-    prompt: ("Store every change, not the balance.", "The balance is the sum of the events, so no history is lost."),
-    actions: &[
-        action("Deposit 30", || vec![cmd::request("c1", Op::Deposit(30))]).then_watch(WATCH_APPEND),
-        action("Withdraw 10", || vec![cmd::request("c1", Op::Withdraw(10))]).then_watch(WATCH_APPEND),
-    ],
-    hints: &[
-        hint(
-            Predicate::Note("appended"),
-            "One event was added. Nothing was overwritten.",
-            "The projection keeps the sum for fast reads. Can two clients spend the same money?",
-        )
-        .with_actions(&[action("Withdraw 100 twice", || {
-            vec![cmd::request("c1", Op::Withdraw(100)), cmd::request("c2", Op::Withdraw(100))]
-        })
-        .then_watch("Both clients see enough money, and both try to write the next version.")]),
-        hint(
-            Predicate::Note("conflict"),
-            "No: each version takes only one event.",
-            "The second withdrawal was rejected. Old events stay, so you can also read the past.",
-        )
-        .with_actions(&[action("Read version 3", || vec![cmd::request("c1", Op::ReadAt(3))])
-            .then_watch("The client adds up only the first three events.")]),
-        hint(
-            Predicate::Note("read"),
-            "Replaying the events gives any past balance.",
-            "This is event sourcing: store the events, and derive the state. Drag the balance marker.",
-        )
-        .allowing(&["read-at"])
-        .leads_to("event-sourcing"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Messaging and events",
+        summary: "Store an account as a stream of events, and stop a double spend with an expected version.",
+        topics: &["event store", "optimistic concurrency", "snapshot", "projection", "outbox", "EventStoreDB", "Kafka"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("An append names the version that it expects, and one disk write both stores an event and queues it."),
         bug(Bugs::CHECK_THEN_APPEND),
@@ -76,15 +47,6 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[
-        ("clients", "2"),
-        ("history", "5"),
-        ("snapshot-every", "4"),
-        ("write-every-ms", "0"),
-        ("latency-ms", "100..100"),
-    ],
-    plain_settings: &[("snapshot-every", "0")],
-    scenario: ScenarioInfo { traffic: &["write-every-ms"], ..ScenarioInfo::DEFAULT },
     ops: &[
         op("open", "Open", "A client opens the account.").for_any_node().sent_to(&["c"]),
         op("deposit", "Deposit", "A client deposits money.").with(AMOUNT).for_any_node().sent_to(&["c"]),
@@ -98,26 +60,70 @@ static INFO: LabInfo = LabInfo {
             .sent_to(&["c"]),
     ],
     metrics: BankMetrics::IDS,
-    speed: 0.12,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::CLIENTS, 2).at_ms(0),
-                cmd::set(Config::HISTORY, 5).at_ms(0),
-                cmd::set(Config::SNAPSHOT_EVERY, 4).at_ms(0),
-                cmd::set(Config::WRITE_EVERY_MS, 0).at_ms(0),
-                cmd::set(LATENCY, 100..=100).at_ms(0),
-                cmd::request("c1", Op::Withdraw(100)).at_ms(500),
-                cmd::request("c2", Op::Withdraw(100)).at_ms(500),
-            ]
-        },
-        from_us: 450_000,
-        until_us: 890_000,
-        still_us: 870_000,
-        speed: 0.1,
+    guide: GuideInfo {
+        prompt: (
+            "Store every change, not the balance.",
+            "The balance is the sum of the events, so no history is lost.",
+        ),
+        actions: &[
+            action("Deposit 30", || vec![cmd::request("c1", Op::Deposit(30))]).then_watch(WATCH_APPEND),
+            action("Withdraw 10", || vec![cmd::request("c1", Op::Withdraw(10))]).then_watch(WATCH_APPEND),
+        ],
+        hints: &[
+            hint(
+                Predicate::Note("appended"),
+                "One event was added. Nothing was overwritten.",
+                "The projection keeps the sum for fast reads. Can two clients spend the same money?",
+            )
+            .with_actions(&[action("Withdraw 100 twice", || {
+                vec![cmd::request("c1", Op::Withdraw(100)), cmd::request("c2", Op::Withdraw(100))]
+            })
+            .then_watch("Both clients see enough money, and both try to write the next version.")]),
+            hint(
+                Predicate::Note("conflict"),
+                "No: each version takes only one event.",
+                "The second withdrawal was rejected. Old events stay, so you can also read the past.",
+            )
+            .with_actions(&[action("Read version 3", || vec![cmd::request("c1", Op::ReadAt(3))])
+                .then_watch("The client adds up only the first three events.")]),
+            hint(
+                Predicate::Note("read"),
+                "Replaying the events gives any past balance.",
+                "This is event sourcing: store the events, and derive the state. Drag the balance marker.",
+            )
+            .allowing(&["read-at"])
+            .leads_to("event-sourcing"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        holds_back: &[("snapshot-every", "4")],
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&BALANCES)],
-    opening_lenses: &[LensKind::Pane(&BALANCES), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[
+            ("clients", "2"),
+            ("history", "5"),
+            ("snapshot-every", "0"),
+            ("write-every-ms", "0"),
+            ("latency-ms", "100..100"),
+        ],
+        speed: 0.12,
+        lenses: &[LensKind::Pane(&BALANCES), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[
+            ("clients", "2"),
+            ("history", "5"),
+            ("snapshot-every", "4"),
+            ("write-every-ms", "0"),
+            ("latency-ms", "100..100"),
+        ],
+        speed: 0.12,
+        traffic: &["write-every-ms"],
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&BALANCES)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 
@@ -201,7 +207,7 @@ impl Lab for BankLab {
     }
 
     /// Opens once the projection has caught up with the history.
-    fn opening_us(_: &World<Node>) -> u64 {
+    fn opening_us(_: LabContext<'_, Self>) -> u64 {
         300_000
     }
 

@@ -23,66 +23,36 @@ pub(super) fn publish_order() -> LabCommand {
     cmd::request("p1", Op::Publish(CUSTOMERS[0].into(), 1))
 }
 
+/// It matters only with one partition, and one consumer per group.
+pub(super) const SHOW_OFFSETS: ParamInfo = live(display_option("offsets", "Show offsets", true));
+
 pub(super) static INFO: LabInfo = LabInfo {
     id: "pub-sub",
     revision: 3,
     title: "Publish and subscribe",
-    aliases: &["pubsub"],
-    family: "Messaging and events",
-    summary: "Publish a message once, and every subscriber gets a copy. A partitioned log keeps it for those that are down.",
-    topics: &[
-        "Kafka",
-        "Kinesis",
-        "Pulsar",
-        "consumer group",
-        "consumer lag",
-        "offset",
-        "partition",
-        "rebalance",
-        "replay",
-        "at-least-once",
-        "in-sync replicas",
-        "ISR",
-        "acks",
-        "unclean leader election",
-        "max.poll.interval.ms",
-    ],
-    prompt: ("How can one message reach many services?", "The shop publishes to a topic, and services subscribe."),
-    actions: &[action("Publish an order", || vec![publish_order()])
-        .then_watch("The shop sends one message. Watch what the broker does with it.")],
-    hints: &[
-        hint(
-            Predicate::Note("processed"),
-            "Every subscriber gets its own copy.",
-            "The shop sends each order once, and need not know who gets it. What if one is down?",
-        )
-        .allowing(&["publish"])
-        .with_actions(&[action("Crash one, and publish", || vec![cmd::crash("c1"), publish_order()])]),
-        hint(
-            Predicate::Given("crash"),
-            "Billing is down, but nobody waits for it.",
-            "The topic keeps the orders that a subscriber misses. Bring it back.",
-        )
-        .allowing(&["publish"])
-        .with_actions(&[action("Restart it", || vec![cmd::restart("c1")])
-            .then_watch("It subscribes again. Watch which orders it gets.")]),
-        hint(
-            Predicate::Note("assigned"),
-            "Billing catches up from where it stopped.",
-            "The broker remembers how far each subscriber has read. A subscriber can also start over.",
-        )
-        .allowing(&["publish", "offsets"])
-        .with_actions(&[action("Replay from the start", || vec![cmd::request("n1", Op::Rewind(1, "t0p0".into(), 0))])]),
-        hint(
-            Predicate::Note("rewound"),
-            "Reading deletes nothing, so Billing can reread.",
-            "This is publish and subscribe: one message, and a copy for each subscriber at its pace.",
-        )
-        .allowing(&["publish", "offsets"])
-        .leads_to("offsets-and-groups"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Messaging and events",
+        summary: "Publish a message once, and every subscriber gets a copy. A partitioned log keeps it for those that are down.",
+        topics: &[
+            "Kafka",
+            "Kinesis",
+            "Pulsar",
+            "consumer group",
+            "consumer lag",
+            "offset",
+            "partition",
+            "rebalance",
+            "replay",
+            "at-least-once",
+            "in-sync replicas",
+            "ISR",
+            "acks",
+            "unclean leader election",
+            "max.poll.interval.ms",
+        ],
+        aliases: &["pubsub"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Each group has its own offsets, commits after the work, and fences old generations."),
         bug(Bugs::ONE_CHANNEL_FOR_TWO).with(&[("groups", Setting::number(2))]),
@@ -114,14 +84,11 @@ pub(super) static INFO: LabInfo = LabInfo {
         param(Config::MIN_IN_SYNC),
         param(Config::MAX_POLL_INTERVAL_MS),
         param(Config::MAX_POLL_RECORDS),
-        param(Config::OFFSETS),
+        SHOW_OFFSETS,
         param(Config::BASIC),
         LATENCY,
         DISK_SYNC,
     ],
-    opens_with: &[("commit-every", "6"), ("latency-ms", "90..100")],
-    plain_settings: &[("basic", "on"), ("offsets", "off")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("publish", "Publish", "The producer publishes messages with one key to t0.")
             .with(&[key("finn", 256), ops::number("Messages", 5, (1, 1_000))])
@@ -138,25 +105,60 @@ pub(super) static INFO: LabInfo = LabInfo {
             .sent_to(&["n"]),
     ],
     metrics: PubSubMetrics::IDS,
-    speed: 0.4,
-    showcase: Showcase {
-        commands: || {
-            let settings = INFO
-                .opens_with
-                .iter()
-                .chain(INFO.plain_settings)
-                .map(|(key, value)| cmd::set_text(key, value).at_ms(0));
-            settings.chain([600, 1_400, 2_200].map(|time_ms| publish_order().at_ms(time_ms))).collect()
-        },
-        from_us: 550_000,
-        until_us: 2_900_000,
-        still_us: 2_345_000,
-        speed: 0.3,
+    guide: GuideInfo {
+        prompt: ("How can one message reach many services?", "The shop publishes to a topic, and services subscribe."),
+        actions: &[action("Publish an order", || vec![publish_order()])
+            .then_watch("The shop sends one message. Watch what the broker does with it.")],
+        hints: &[
+            hint(
+                Predicate::Note("processed"),
+                "Every subscriber gets its own copy.",
+                "The shop sends each order once, and need not know who gets it. What if one is down?",
+            )
+            .allowing(&["publish"])
+            .with_actions(&[action("Crash one, and publish", || vec![cmd::crash("c1"), publish_order()])]),
+            hint(
+                Predicate::Given("crash"),
+                "Billing is down, but nobody waits for it.",
+                "The topic keeps the orders that a subscriber misses. Bring it back.",
+            )
+            .allowing(&["publish"])
+            .with_actions(&[action("Restart it", || vec![cmd::restart("c1")])
+                .then_watch("It subscribes again. Watch which orders it gets.")]),
+            hint(
+                Predicate::Note("assigned"),
+                "Billing catches up from where it stopped.",
+                "The broker remembers how far each subscriber has read. A subscriber can also start over.",
+            )
+            .allowing(&["publish", "offsets"])
+            .with_actions(&[action("Replay from the start", || {
+                vec![cmd::request("n1", Op::Rewind(1, "t0p0".into(), 0))]
+            })]),
+            hint(
+                Predicate::Note("rewound"),
+                "Reading deletes nothing, so Billing can reread.",
+                "This is publish and subscribe: one message, and a copy for each subscriber at its pace.",
+            )
+            .allowing(&["publish", "offsets"])
+            .leads_to("offsets-and-groups"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        holds_back: &[("basic", "off"), ("offsets", "on")],
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&OFFSETS)],
-    opening_lenses: &[LensKind::Pane(&OFFSETS), LensKind::Checks],
-    background_work: Some((EVERY_GROUP_GETS_ALL, "A subscriber is missing orders")),
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[("commit-every", "6"), ("latency-ms", "90..100"), ("basic", "on"), ("offsets", "off")],
+        speed: 0.4,
+        lenses: &[LensKind::Pane(&OFFSETS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&OFFSETS)],
+        background_work: Some((EVERY_GROUP_GETS_ALL, "A subscriber is missing orders")),
+        ..Capabilities::DEFAULT
+    },
 };
 
 /// The time for which a sweep injects faults.
@@ -211,7 +213,7 @@ impl Lab for PubSubLab {
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
-        Box::new(PubSubScene::new(run.config()))
+        Box::new(PubSubScene::new(run))
     }
 
     fn detail(node: &Node, names: &Names) -> Value {
@@ -245,8 +247,8 @@ impl Lab for PubSubLab {
     }
 
     /// Opens once the partitions have a few messages each, or without offsets, once the consumers have subscribed.
-    fn opening_us(world: &World<Node>) -> u64 {
-        if fan_out::is_shown(world.config()) {
+    fn opening_us(LabContext { world, display, .. }: LabContext<'_, Self>) -> u64 {
+        if fan_out::is_shown(world.config(), display) {
             return (4 * world.cluster().link.latency_us.1).min(4_500_000);
         }
         (15 * world.config().publish_every_us).min(4_500_000)

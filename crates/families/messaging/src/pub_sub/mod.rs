@@ -90,9 +90,6 @@ struct Config {
     max_poll_interval_us: u64,
     #[param(title = "Most messages per poll", default = 500, bounds = 1..=500, live)]
     max_poll_records: u32,
-    /// It changes only the picture, and only that of one partition with one consumer per group.
-    #[param(title = "Show offsets", default = true, live)]
-    offsets: bool,
     /// See [`Config::with_basic_setup`].
     #[param(title = "Basic setup: one partition, two subscribers, no load", default = false)]
     basic: bool,

@@ -141,7 +141,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
         (Higher, "With acks from all, an order needs more copies, so fewer failures stop the shop."),
     ]),
     setting(
-        Config::OFFSETS.key,
+        super::lab::SHOW_OFFSETS.key,
         "An offset is a position in the log. Each subscriber has its own.",
         "Showing or hiding offsets changes only the picture.",
     ),

@@ -3,8 +3,9 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("commit-every", "6"), ("latency-ms", "90..100"), ("consumers", "1"), ("partitions", "1")],
+    speed: 0.4,
     size: "groups",
-    settings: &[("consumers", "1"), ("partitions", "1")],
     named: "c",
     aliases: &[("n1", "broker|kafka|topic"), ("p1", "producer|publisher|pub")],
     traffic: &["publish-every-ms"],

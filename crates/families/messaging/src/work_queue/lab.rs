@@ -23,62 +23,28 @@ static INFO: LabInfo = LabInfo {
     id: "work-queue",
     revision: 2,
     title: "Work queue",
-    family: "Messaging and events",
-    summary: "Consumers share a queue of jobs. Leases bring back unfinished work, and a full buffer pushes back.",
-    topics: &[
-        "message queue",
-        "task queue",
-        "competing consumers",
-        "acknowledgment",
-        "visibility timeout",
-        "prefetch",
-        "poison message",
-        "dead-letter queue",
-        "DLQ",
-        "backpressure",
-        "RabbitMQ",
-        "SQS",
-        "Celery",
-        "jobs table",
-        "SKIP LOCKED",
-    ],
-    prompt: ("How do several machines share jobs?", "A queue holds each job until a consumer is free."),
-    actions: &[action("Publish 8 jobs", || vec![cmd::request("p1", Op::Publish(8))])
-        .then_watch("Each consumer takes one job. The other jobs wait in the queue.")],
-    hints: &[
-        hint(
-            Predicate::Note("processed"),
-            "Each job goes to one free consumer.",
-            "A job stays in the queue until its consumer confirms it with an ack. What if one dies?",
-        )
-        .allowing(&["publish"])
-        .with_actions(&[action("Crash one, and publish", || {
-            vec![cmd::crash("c1"), cmd::request("p1", Op::Publish(3))]
-        })
-        .then_watch("Watch the dead consumer’s job. The bar under it is the time left for its ack.")]),
-        hint(
-            Predicate::Note("lease-expired"),
-            "The job went back, for another consumer.",
-            "The broker keeps each job until its ack comes. But what if a job can never succeed?",
-        )
-        .with_actions(&[action("Send a poison job", || vec![cmd::request("p1", Op::Poison)])
-            .then_watch("This job fails on every try. Watch it come back until the queue gives up.")]),
-        hint(
-            Predicate::Note("dead-lettered"),
-            "The queue gave up on the failing job.",
-            "It is set aside as a dead letter. And what if jobs come faster than they get done?",
-        )
-        .within_ms(10_000)
-        .with_actions(&[action("Publish 20 jobs", || vec![cmd::request("p1", Op::Publish(20))])]),
-        hint(
-            Predicate::Note("blocked"),
-            "A full queue makes the producer wait.",
-            "That is backpressure. A work queue shares jobs, retries them, and absorbs bursts.",
-        )
-        .leads_to("competing-consumers"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Messaging and events",
+        summary: "Consumers share a queue of jobs. Leases bring back unfinished work, and a full buffer pushes back.",
+        topics: &[
+            "message queue",
+            "task queue",
+            "competing consumers",
+            "acknowledgment",
+            "visibility timeout",
+            "prefetch",
+            "poison message",
+            "dead-letter queue",
+            "DLQ",
+            "backpressure",
+            "RabbitMQ",
+            "SQS",
+            "Celery",
+            "jobs table",
+            "SKIP LOCKED",
+        ],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Consumers acknowledge after the work. The buffer, the prefetch and the deliveries all have limits."),
         bug(Bugs::AUTO_ACK),
@@ -103,21 +69,6 @@ static INFO: LabInfo = LabInfo {
         param(Config::SOURCE),
         param(Config::POLL_EVERY_MS),
     ],
-    opens_with: &[
-        ("buffer", "5"),
-        ("work-ms", "700"),
-        ("ack-timeout-ms", "1400"),
-        ("max-deliveries", "3"),
-        ("publish-every-ms", "500"),
-        ("latency-ms", "120..120"),
-    ],
-    plain_settings: &[
-        ("publish-every-ms", "0"),
-        ("work-ms", "500"),
-        ("ack-timeout-ms", "1000"),
-        ("max-deliveries", "2"),
-    ],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("publish", "Publish", "The producer publishes this many jobs at once.")
             .with(&[ops::number("Jobs", 10, (1, 10_000))])
@@ -134,27 +85,62 @@ static INFO: LabInfo = LabInfo {
             .sent_to(&["c"]),
     ],
     metrics: QueueMetrics::IDS,
-    speed: 0.3,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::BUFFER, 5).at_ms(0),
-                cmd::set(Config::WORK_MS, 700).at_ms(0),
-                cmd::set(Config::ACK_TIMEOUT_MS, 1_400).at_ms(0),
-                cmd::set(Config::MAX_DELIVERIES, 3).at_ms(0),
-                cmd::set(Config::PUBLISH_EVERY_MS, 500).at_ms(0),
-                cmd::set(LATENCY, 120..=120).at_ms(0),
-                cmd::crash("c1").at_ms(2_500),
-            ]
-        },
-        from_us: 1_500_000,
-        until_us: 3_600_000,
-        still_us: 3_320_000,
-        speed: 0.4,
+    guide: GuideInfo {
+        prompt: ("How do several machines share jobs?", "A queue holds each job until a consumer is free."),
+        actions: &[action("Publish 8 jobs", || vec![cmd::request("p1", Op::Publish(8))])
+            .then_watch("Each consumer takes one job. The other jobs wait in the queue.")],
+        hints: &[
+            hint(
+                Predicate::Note("processed"),
+                "Each job goes to one free consumer.",
+                "A job stays in the queue until its consumer confirms it with an ack. What if one dies?",
+            )
+            .allowing(&["publish"])
+            .with_actions(&[action("Crash one, and publish", || {
+                vec![cmd::crash("c1"), cmd::request("p1", Op::Publish(3))]
+            })
+            .then_watch("Watch the dead consumer’s job. The bar under it is the time left for its ack.")]),
+            hint(
+                Predicate::Note("lease-expired"),
+                "The job went back, for another consumer.",
+                "The broker keeps each job until its ack comes. But what if a job can never succeed?",
+            )
+            .with_actions(&[action("Send a poison job", || vec![cmd::request("p1", Op::Poison)])
+                .then_watch("This job fails on every try. Watch it come back until the queue gives up.")]),
+            hint(
+                Predicate::Note("dead-lettered"),
+                "The queue gave up on the failing job.",
+                "It is set aside as a dead letter. And what if jobs come faster than they get done?",
+            )
+            .within_ms(10_000)
+            .with_actions(&[action("Publish 20 jobs", || vec![cmd::request("p1", Op::Publish(20))])]),
+            hint(
+                Predicate::Note("blocked"),
+                "A full queue makes the producer wait.",
+                "That is backpressure. A work queue shares jobs, retries them, and absorbs bursts.",
+            )
+            .leads_to("competing-consumers"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        holds_back: &[("publish-every-ms", "500")],
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&CONSUMERS)],
-    opening_lenses: &[LensKind::Pane(&CONSUMERS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[
+            ("buffer", "5"),
+            ("work-ms", "500"),
+            ("ack-timeout-ms", "1000"),
+            ("max-deliveries", "2"),
+            ("publish-every-ms", "0"),
+            ("latency-ms", "120..120"),
+        ],
+        speed: 0.3,
+        lenses: &[LensKind::Pane(&CONSUMERS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&CONSUMERS)], ..Capabilities::DEFAULT },
 };
 
 /// The time for which a sweep injects faults.
@@ -254,7 +240,7 @@ impl Lab for QueueLab {
         describe_damage(&[(context.oracle.metrics.duplicates, "repeated job")])
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 10_000, |_, timer| timer == Timer::Publish)
     }
 

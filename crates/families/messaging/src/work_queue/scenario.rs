@@ -3,12 +3,20 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[
+        ("buffer", "20"),
+        ("work-ms", "700"),
+        ("ack-timeout-ms", "1400"),
+        ("max-deliveries", "3"),
+        ("publish-every-ms", "500"),
+        ("latency-ms", "120..120"),
+    ],
+    speed: 0.3,
     size: "consumers",
     named: "c",
     aliases: &[("n1", "queue|broker|rabbitmq|sqs"), ("p1", "producer|client|api|app")],
     traffic: &["publish-every-ms"],
     needs_load: true,
-    settings: &[("buffer", "20")],
     setting_words: &[("max-attempts|attempts", "max-deliveries"), ("visibility-timeout", "ack-timeout-ms")],
     nouns: "job|task",
     phrases: &[

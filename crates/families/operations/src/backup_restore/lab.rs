@@ -23,54 +23,28 @@ static INFO: LabInfo = LabInfo {
     id: "backup-restore",
     revision: 2,
     title: "Backup and restore",
-    family: "Operations",
-    summary: "Someone drops a table. Try to get it back from the replica, the last backup and the archived log.",
-    topics: &[
-        "disaster recovery",
-        "point-in-time recovery",
-        "PITR",
-        "RPO",
-        "RTO",
-        "recovery point objective",
-        "snapshot",
-        "WAL archiving",
-        "restore test",
-        "data loss",
-        "PostgreSQL",
-        "pg_dump",
-        "pgBackRest",
-        "MySQL binlog",
-        "GitLab",
-    ],
-    prompt: ("Why back up, if you have a replica?", "Drop the table by mistake. Which copy can restore it?"),
-    actions: &[action("Drop the table", || vec![cmd::request("n1", Op::DropTable)])
-        .then_watch("The DROP is a write like any other. Compare the replica with the backup.")],
-    hints: &[
-        hint(
-            Predicate::Note("replica-dropped"),
-            "Replication is not a backup.",
-            "The replica copied the mistake. A backup is a copy from the past, so restore that.",
-        )
-        .with_actions(&[action("Restore the backup", || {
-            vec![cmd::set(Config::RESTORE_FROM, Source::Backup), cmd::request("n1", Op::Restore)]
-        })]),
-        hint(
-            Predicate::Note("restored-from-backup"),
-            "The table is back, as of the last backup.",
-            "Any later write is lost. Drop it again, and this time replay the archived log too.",
-        )
-        .with_actions(&[action("Drop, then replay", || {
-            let requests = [Op::DropTable, Op::Restore].map(|op| cmd::request("n1", op));
-            [cmd::set(Config::RESTORE_FROM, Source::Log)].into_iter().chain(requests).collect()
-        })]),
-        hint(
-            Predicate::Note("restored-from-log"),
-            "This restore lost nothing.",
-            "The log was replayed up to just before the drop. That is point-in-time recovery.",
-        )
-        .leads_to("recovering-a-dropped-table"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Operations",
+        summary: "Someone drops a table. Try to get it back from the replica, the last backup and the archived log.",
+        topics: &[
+            "disaster recovery",
+            "point-in-time recovery",
+            "PITR",
+            "RPO",
+            "RTO",
+            "recovery point objective",
+            "snapshot",
+            "WAL archiving",
+            "restore test",
+            "data loss",
+            "PostgreSQL",
+            "pg_dump",
+            "pgBackRest",
+            "MySQL binlog",
+            "GitLab",
+        ],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("The primary takes snapshots and archives its log. The store tests each backup by restoring it."),
         bug(Bugs::REPLICA_AS_BACKUP),
@@ -87,14 +61,6 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC.by_default_range(0, 0),
         DISTANCE,
     ],
-    opens_with: &[("restore-from", "backup"), ("write-every-ms", "250"), ("latency-ms", "200..200")],
-    scenario: ScenarioInfo {
-        traffic: &["write-every-ms"],
-        needs_load: true,
-        nouns: "backup",
-        events: &[("backup|backups|backup is stored", "backup-stored")],
-        ..ScenarioInfo::DEFAULT
-    },
     ops: &[
         op("drop-table", "Drop table", "Destroys the data and stops the writes.").fault().sent_to(&["n1"]),
         op("restore", "Restore", "Recovers a dropped table from the configured source.").sent_to(&["n1"]),
@@ -103,24 +69,54 @@ static INFO: LabInfo = LabInfo {
             .sent_to(&["n1"]),
     ],
     metrics: RecoveryMetrics::IDS,
-    speed: 0.4,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::RESTORE_FROM, Source::Backup).at_ms(0),
-                cmd::set(Config::WRITE_EVERY_MS, 250).at_ms(0),
-                cmd::set(LATENCY, 200..=200).at_ms(0),
-                cmd::request("n1", Op::DropTable).at_ms(13_700),
-            ]
-        },
-        from_us: 12_400_000,
-        until_us: 14_600_000,
-        still_us: 14_200_000,
-        speed: 0.4,
+    guide: GuideInfo {
+        prompt: ("Why back up, if you have a replica?", "Drop the table by mistake. Which copy can restore it?"),
+        actions: &[action("Drop the table", || vec![cmd::request("n1", Op::DropTable)])
+            .then_watch("The DROP is a write like any other. Compare the replica with the backup.")],
+        hints: &[
+            hint(
+                Predicate::Note("replica-dropped"),
+                "Replication is not a backup.",
+                "The replica copied the mistake. A backup is a copy from the past, so restore that.",
+            )
+            .with_actions(&[action("Restore the backup", || {
+                vec![cmd::set(Config::RESTORE_FROM, Source::Backup), cmd::request("n1", Op::Restore)]
+            })]),
+            hint(
+                Predicate::Note("restored-from-backup"),
+                "The table is back, as of the last backup.",
+                "Any later write is lost. Drop it again, and this time replay the archived log too.",
+            )
+            .with_actions(&[action("Drop, then replay", || {
+                let requests = [Op::DropTable, Op::Restore].map(|op| cmd::request("n1", op));
+                [cmd::set(Config::RESTORE_FROM, Source::Log)].into_iter().chain(requests).collect()
+            })]),
+            hint(
+                Predicate::Note("restored-from-log"),
+                "This restore lost nothing.",
+                "The log was replayed up to just before the drop. That is point-in-time recovery.",
+            )
+            .leads_to("recovering-a-dropped-table"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&BACKUPS)],
-    opening_lenses: &[LensKind::Pane(&BACKUPS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[("restore-from", "backup"), ("write-every-ms", "250"), ("latency-ms", "200..200")],
+        speed: 0.4,
+        lenses: &[LensKind::Pane(&BACKUPS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("restore-from", "backup"), ("write-every-ms", "250"), ("latency-ms", "200..200")],
+        speed: 0.4,
+        traffic: &["write-every-ms"],
+        needs_load: true,
+        nouns: "backup",
+        events: &[("backup|backups|backup is stored", "backup-stored")],
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&BACKUPS)], ..Capabilities::DEFAULT },
 };
 
 /// The time for which a sweep injects faults. It covers the first backup.
@@ -228,7 +224,7 @@ impl Lab for BackupLab {
     }
 
     /// The lab opens a while after its first backup, so that there is something to lose and something to restore.
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         let config = world.config();
         (config.backup_interval_us * 13 / 10).min(config.write_interval_us * OPENING_WRITES_MAX)
     }

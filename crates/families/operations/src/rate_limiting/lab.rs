@@ -11,7 +11,7 @@ use super::oracle::{LimitMetrics, LimitOracle};
 use super::panes::{self, ALGORITHMS};
 use super::purposes::PURPOSES;
 use super::scene::LimitScene;
-use super::{Algorithm, Bugs, CLIENT, Config, Msg, Node, Op, Pattern, STORE, words};
+use super::{Algorithm, Bugs, CLIENT, Config, Msg, Node, Op, STORE, words};
 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<LimitLab>(&INFO);
@@ -23,53 +23,26 @@ static INFO: LabInfo = LabInfo {
     id: "rate-limiting",
     revision: 2,
     title: "Rate limiting",
-    family: "Operations",
-    summary: "Gateways share a limit of ten requests per second. Four algorithms disagree on what that means.",
-    topics: &[
-        "rate limiter",
-        "throttling",
-        "quota",
-        "429",
-        "Too Many Requests",
-        "token bucket",
-        "fixed window",
-        "sliding window",
-        "burst",
-        "API gateway",
-        "Redis",
-        "Envoy",
-        "Kong",
-    ],
-    prompt: (
-        "How do you stop a client from flooding a service?",
-        "The gateway admits 10 requests per second on average. The store keeps count.",
-    ),
-    actions: &[action("Send 20 at once", || test_algorithm(Algorithm::TokenBucket, Op::Burst(20)))
-        .then_watch("Each request needs a token.")],
-    hints: &[
-        hint(
-            Predicate::Note("rejected"),
-            "The tokens ran out, so the rest were rejected.",
-            "A token bucket refills steadily. A fixed window resets its count once a second instead.",
-        )
-        .with_actions(&[action("Try a fixed window", || test_algorithm(Algorithm::FixedWindow, Op::Straddle))
-            .then_watch("Two bursts follow.")]),
-        hint(
-            Predicate::Note("window-overrun"),
-            "Far more than the limit got through.",
-            "The count reset between the two bursts. A sliding log always counts the last second.",
-        )
-        .with_actions(&[action("Try a sliding log", || test_algorithm(Algorithm::SlidingLog, Op::Straddle))
-            .then_watch("The same bursts follow.")]),
-        hint(
-            Predicate::Note("log-held"),
-            "The sliding log held the limit.",
-            "It rejected the whole second burst. This is rate limiting: the excess is turned away.",
-        )
-        .leads_to("rate-limiting-algorithms"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(action("Send 5 requests", || vec![cmd::request("c1", Op::Burst(5))])),
+    listing: ListingInfo {
+        family: "Operations",
+        summary: "Gateways share a limit of ten requests per second. Four algorithms disagree on what that means.",
+        topics: &[
+            "rate limiter",
+            "throttling",
+            "quota",
+            "429",
+            "Too Many Requests",
+            "token bucket",
+            "fixed window",
+            "sliding window",
+            "burst",
+            "API gateway",
+            "Redis",
+            "Envoy",
+            "Kong",
+        ],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("All gateways share one count, and the store checks and increments it in one atomic step."),
         bug(Bugs::LIMIT_PER_GATEWAY),
@@ -86,9 +59,6 @@ static INFO: LabInfo = LabInfo {
         LATENCY.by_default_range(5, 5),
         DISTANCE,
     ],
-    opens_with: &[("algorithm", "fixed-window"), ("latency-ms", "30..45")],
-    plain_settings: &[("algorithm", "token-bucket"), ("request-every-ms", "0")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("burst", "Burst", "The client sends this many requests at once.")
             .with(&[ops::number("Requests", 20, (1, 1_000))])
@@ -97,23 +67,48 @@ static INFO: LabInfo = LabInfo {
             .sent_to(&["c1"]),
     ],
     metrics: LimitMetrics::IDS,
-    speed: 0.15,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::ALGORITHM, Algorithm::FixedWindow).at_ms(0),
-                cmd::set(Config::PATTERN, Pattern::Edge).at_ms(0),
-                cmd::set(LATENCY, 30..=45).at_ms(0),
-            ]
-        },
-        from_us: 850_000,
-        until_us: 1_450_000,
-        still_us: 1_340_000,
-        speed: 0.15,
+    guide: GuideInfo {
+        prompt: (
+            "How do you stop a client from flooding a service?",
+            "The gateway admits 10 requests per second on average. The store keeps count.",
+        ),
+        actions: &[action("Send 20 at once", || test_algorithm(Algorithm::TokenBucket, Op::Burst(20)))
+            .then_watch("Each request needs a token.")],
+        hints: &[
+            hint(
+                Predicate::Note("rejected"),
+                "The tokens ran out, so the rest were rejected.",
+                "A token bucket refills steadily. A fixed window resets its count once a second instead.",
+            )
+            .with_actions(&[action("Try a fixed window", || test_algorithm(Algorithm::FixedWindow, Op::Straddle))
+                .then_watch("Two bursts follow.")]),
+            hint(
+                Predicate::Note("window-overrun"),
+                "Far more than the limit got through.",
+                "The count reset between the two bursts. A sliding log always counts the last second.",
+            )
+            .with_actions(&[action("Try a sliding log", || test_algorithm(Algorithm::SlidingLog, Op::Straddle))
+                .then_watch("The same bursts follow.")]),
+            hint(
+                Predicate::Note("log-held"),
+                "The sliding log held the limit.",
+                "It rejected the whole second burst. This is rate limiting: the excess is turned away.",
+            )
+            .leads_to("rate-limiting-algorithms"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(action("Send 5 requests", || vec![cmd::request("c1", Op::Burst(5))])),
+        holds_back: &[("request-every-ms", "400")],
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&ALGORITHMS)],
-    opening_lenses: &[LensKind::Pane(&ALGORITHMS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[("algorithm", "token-bucket"), ("latency-ms", "30..45"), ("request-every-ms", "0")],
+        speed: 0.15,
+        lenses: &[LensKind::Pane(&ALGORITHMS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&ALGORITHMS)], ..Capabilities::DEFAULT },
 };
 
 /// Sends bursts against an algorithm. Without background load, the timeline then holds still.
@@ -220,7 +215,7 @@ impl Lab for LimitLab {
         .values()
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 10_000, |_, _| true)
     }
 

@@ -3,12 +3,13 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("algorithm", "token-bucket"), ("latency-ms", "30..45")],
+    speed: 0.15,
     size: "gateways",
     named: "g",
     aliases: &[("n1", "redis"), ("c1", "alice|bob|bot|attacker")],
     traffic: &["request-every-ms"],
     needs_load: true,
-    settings: &[("algorithm", "token-bucket")],
     setting_words: &[("rate|capacity", "limit")],
     phrases: &[Phrase::new("send|burst|request|make", "burst").with(&["#"])],
     events: &[

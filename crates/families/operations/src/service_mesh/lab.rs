@@ -32,61 +32,26 @@ static INFO: LabInfo = LabInfo {
     id: "service-mesh",
     revision: 2,
     title: "Service mesh",
-    family: "Operations",
-    summary: "Sidecar proxies route and retry calls. A control plane configures them, but carries no traffic.",
-    topics: &[
-        "sidecar proxy",
-        "control plane",
-        "data plane",
-        "outlier detection",
-        "retry amplification",
-        "traffic shifting",
-        "static stability",
-        "chaos engineering",
-        "fault injection",
-        "xDS",
-        "Istio",
-        "Envoy",
-        "Linkerd",
-    ],
-    prompt: ("What if the control plane dies?", "It configures the sidecar proxies that every request passes through."),
-    actions: &[
-        action("Crash it", || vec![cmd::crash("m1")]).then_watch("Watch whether the calls between the sidecars go on.")
-    ],
-    hints: &[
-        hint(
-            Predicate::Note("disconnected"),
-            "Calls go on without the control plane.",
-            "The sidecars use their last config. Can they also handle a bad instance alone?",
-        )
-        .with_actions(&[action("Break Instance 2", || vec![cmd::request("n2", Op::Fails)])
-            .then_watch("Instance 2 now fails every call. Watch the caller’s sidecar count the errors.")]),
-        hint(
-            Predicate::Note("ejected"),
-            "The sidecar ejected an instance.",
-            "That is outlier detection. Now let the app and the mesh both retry in an outage.",
-        )
-        .within_ms(6_000)
-        .with_actions(&[action("Retry in both", || {
-            let mut commands = vec![
-                cmd::set(Config::APP_TRIES, 3),
-                cmd::set(Config::MESH_TRIES, 3),
-                cmd::set(Config::EJECT_AFTER, 0),
-                cmd::restart("m1"),
-            ];
-            commands.extend(INSTANCES.map(|instance| cmd::request(instance, Op::Fails)));
-            commands
-        })
-        .then_watch("Every instance fails now. Count the calls that one request causes.")]),
-        hint(
-            Predicate::Note("amplified"),
-            "Retries multiply.",
-            "Three app tries with three mesh tries each make up to nine calls per request.",
-        )
-        .leads_to("sidecars"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(action("Send a request", || vec![cmd::request("c1", Op::Request)])),
+    listing: ListingInfo {
+        family: "Operations",
+        summary: "Sidecar proxies route and retry calls. A control plane configures them, but carries no traffic.",
+        topics: &[
+            "sidecar proxy",
+            "control plane",
+            "data plane",
+            "outlier detection",
+            "retry amplification",
+            "traffic shifting",
+            "static stability",
+            "chaos engineering",
+            "fault injection",
+            "xDS",
+            "Istio",
+            "Envoy",
+            "Linkerd",
+        ],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Endpoints arrive before the routes that use them, and a sidecar keeps its last configuration."),
         bug(Bugs::ROUTE_BEFORE_ENDPOINTS),
@@ -107,8 +72,6 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC.by_default_range(0, 0),
         DISTANCE,
     ],
-    opens_with: &[("request-every-ms", "250"), ("eject-after", "3"), ("eject-ms", "8000"), ("latency-ms", "110..110")],
-    scenario: ScenarioInfo { named: "n", traffic: &["request-every-ms"], needs_load: true, ..ScenarioInfo::DEFAULT },
     ops: &[
         op("fails", "Fail", "An instance answers every call with an error.").fault().sent_to(&["n"]),
         op("works", "Recover", "An instance works again.").sent_to(&["n"]),
@@ -122,23 +85,74 @@ static INFO: LabInfo = LabInfo {
             .sent_to(&["m1"]),
     ],
     metrics: MeshMetrics::IDS,
-    speed: 0.3,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::REQUEST_EVERY_MS, 250).at_ms(0),
-                cmd::set(LATENCY, 110..=110).at_ms(0),
-                cmd::crash("m1").at_ms(1_200),
-            ]
-        },
-        from_us: 700_000,
-        until_us: 3_200_000,
-        still_us: 2_675_000,
-        speed: 0.4,
+    guide: GuideInfo {
+        prompt: (
+            "What if the control plane dies?",
+            "It configures the sidecar proxies that every request passes through.",
+        ),
+        actions: &[action("Crash it", || vec![cmd::crash("m1")])
+            .then_watch("Watch whether the calls between the sidecars go on.")],
+        hints: &[
+            hint(
+                Predicate::Note("disconnected"),
+                "Calls go on without the control plane.",
+                "The sidecars use their last config. Can they also handle a bad instance alone?",
+            )
+            .with_actions(&[action("Break Instance 2", || vec![cmd::request("n2", Op::Fails)])
+                .then_watch("Instance 2 now fails every call. Watch the caller’s sidecar count the errors.")]),
+            hint(
+                Predicate::Note("ejected"),
+                "The sidecar ejected an instance.",
+                "That is outlier detection. Now let the app and the mesh both retry in an outage.",
+            )
+            .within_ms(6_000)
+            .with_actions(&[action("Retry in both", || {
+                let mut commands = vec![
+                    cmd::set(Config::APP_TRIES, 3),
+                    cmd::set(Config::MESH_TRIES, 3),
+                    cmd::set(Config::EJECT_AFTER, 0),
+                    cmd::restart("m1"),
+                ];
+                commands.extend(INSTANCES.map(|instance| cmd::request(instance, Op::Fails)));
+                commands
+            })
+            .then_watch("Every instance fails now. Count the calls that one request causes.")]),
+            hint(
+                Predicate::Note("amplified"),
+                "Retries multiply.",
+                "Three app tries with three mesh tries each make up to nine calls per request.",
+            )
+            .leads_to("sidecars"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(action("Send a request", || vec![cmd::request("c1", Op::Request)])),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&SIDECARS)],
-    opening_lenses: &[LensKind::Pane(&SIDECARS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[
+            ("request-every-ms", "250"),
+            ("eject-after", "3"),
+            ("eject-ms", "8000"),
+            ("latency-ms", "110..110"),
+        ],
+        speed: 0.3,
+        lenses: &[LensKind::Pane(&SIDECARS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[
+            ("request-every-ms", "250"),
+            ("eject-after", "3"),
+            ("eject-ms", "8000"),
+            ("latency-ms", "110..110"),
+        ],
+        speed: 0.3,
+        named: "n",
+        traffic: &["request-every-ms"],
+        needs_load: true,
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&SIDECARS)], ..Capabilities::DEFAULT },
 };
 
 /// The time for which a sweep injects faults.
@@ -229,7 +243,7 @@ impl Lab for MeshLab {
         detail
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 10_000, |_, timer| timer == Timer::NextRequest)
     }
 

@@ -24,47 +24,27 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "tracing",
     title: "Distributed tracing",
-    family: "Operations",
-    summary: "Spans follow a request through its services. Sampling decides which traces you get to see.",
-    topics: &[
-        "observability",
-        "monitoring",
-        "span",
-        "trace context",
-        "traceparent",
-        "head sampling",
-        "tail sampling",
-        "correlation id",
-        "logging",
-        "histogram",
-        "OpenTelemetry",
-        "OTLP",
-        "Jaeger",
-        "Zipkin",
-    ],
-    prompt: (
-        "Can you find a request that failed?",
-        "Only some requests are traced. Make three fail, and look for their traces.",
-    ),
-    actions: &[action("Fail 3 requests", || fail_under(Sampling::Head))
-        .then_watch("The next three requests fail. Watch for their traces.")],
-    hints: &[
-        hint(
-            Predicate::Note("error-not-sampled"),
-            "A failed request left no trace.",
-            "Head sampling decides before the outcome is known. Let the collector decide afterward.",
-        )
-        .once(Predicate::Metric { metric: "errors", constraint: Constraint::Within(1, i64::MAX) })
-        .with_actions(&[action("Retry with tail sampling", || fail_under(Sampling::Tail))
-            .then_watch("Three more requests fail. The collector now sees each outcome before it decides.")]),
-        hint(
-            Predicate::Note("error-kept"),
-            "Tail sampling kept the failed request.",
-            "The price: every span now travels to the collector and waits in its memory.",
-        )
-        .leads_to("trace-sampling"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Operations",
+        summary: "Spans follow a request through its services. Sampling decides which traces you get to see.",
+        topics: &[
+            "observability",
+            "monitoring",
+            "span",
+            "trace context",
+            "traceparent",
+            "head sampling",
+            "tail sampling",
+            "correlation id",
+            "logging",
+            "histogram",
+            "OpenTelemetry",
+            "OTLP",
+            "Jaeger",
+            "Zipkin",
+        ],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Every call carries the trace context, one decision covers a whole trace, and histograms are merged."),
         bug(Bugs::DROPS_CONTEXT),
@@ -85,18 +65,6 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC.by_default_range(0, 0),
         DISTANCE,
     ],
-    opens_with: &[
-        ("services", "3"),
-        ("sample-percent", "20"),
-        ("error-percent", "0"),
-        ("requests", "1000000"),
-        ("interval-ms", "1200"),
-        ("work-ms", "150"),
-        ("timeout-ms", "3000"),
-        ("decision-wait-ms", "5000"),
-        ("latency-ms", "150..150"),
-    ],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("fail", "Fail requests", "Sends this many extra requests that fail in the last service, one per interval.")
             .fault()
@@ -109,27 +77,54 @@ static INFO: LabInfo = LabInfo {
             .sent_to(&["c1"]),
     ],
     metrics: TracingMetrics::IDS,
-    speed: 0.5,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::SERVICES, 3).at_ms(0),
-                cmd::set(Config::SAMPLE_PERCENT, 20).at_ms(0),
-                cmd::set(Config::ERROR_PERCENT, 0).at_ms(0),
-                cmd::set(Config::INTERVAL_MS, 1_200).at_ms(0),
-                cmd::set(Config::WORK_MS, 150).at_ms(0),
-                cmd::set(LATENCY, 150..=150).at_ms(0),
-                cmd::request("c1", Op::Fail(1)).at_ms(5_900),
-            ]
-        },
-        from_us: 5_700_000,
-        until_us: 8_200_000,
-        still_us: 8_080_000,
-        speed: 0.5,
+    guide: GuideInfo {
+        prompt: (
+            "Can you find a request that failed?",
+            "Only some requests are traced. Make three fail, and look for their traces.",
+        ),
+        actions: &[action("Fail 3 requests", || fail_under(Sampling::Head))
+            .then_watch("The next three requests fail. Watch for their traces.")],
+        hints: &[
+            hint(
+                Predicate::Note("error-not-sampled"),
+                "A failed request left no trace.",
+                "Head sampling decides before the outcome is known. Let the collector decide afterward.",
+            )
+            .once(Predicate::Metric { metric: "errors", constraint: Constraint::Within(1, i64::MAX) })
+            .with_actions(&[action("Retry with tail sampling", || fail_under(Sampling::Tail))
+                .then_watch("Three more requests fail. The collector now sees each outcome before it decides.")]),
+            hint(
+                Predicate::Note("error-kept"),
+                "Tail sampling kept the failed request.",
+                "The price: every span now travels to the collector and waits in its memory.",
+            )
+            .leads_to("trace-sampling"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&LOGS), LensKind::Pane(&LATENCIES)],
-    opening_lenses: &[LensKind::Pane(&LOGS), LensKind::Checks],
-    export: Some(ExportInfo { format: "otlp", title: "Traces (OTLP JSON)", file_name: "traces.otlp.json" }),
+    opening: OpeningInfo {
+        settings: &[
+            ("services", "3"),
+            ("sample-percent", "20"),
+            ("error-percent", "0"),
+            ("requests", "1000000"),
+            ("interval-ms", "1200"),
+            ("work-ms", "150"),
+            ("timeout-ms", "3000"),
+            ("decision-wait-ms", "5000"),
+            ("latency-ms", "150..150"),
+        ],
+        speed: 0.5,
+        lenses: &[LensKind::Pane(&LOGS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&LOGS), LensKind::Pane(&LATENCIES)],
+        export: Some(ExportInfo { format: "otlp", title: "Traces (OTLP JSON)", file_name: "traces.otlp.json" }),
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -216,7 +211,7 @@ impl Lab for TracingLab {
     }
 
     /// Opens after the fourth request, so that there are waterfalls to look at.
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         (world.config().interval_us * 19 / 4).min(6_000_000)
     }
 

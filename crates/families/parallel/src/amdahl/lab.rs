@@ -25,40 +25,23 @@ fn run_on(workers: u64) -> Vec<LabCommand> {
 static INFO: LabInfo = LabInfo {
     id: "amdahl",
     title: "Amdahl’s law",
-    aliases: &["gustafson"],
-    alias_settings: &[("gustafson", &[("law", "scaled")])],
-    family: "Parallel computing",
-    summary: "Add workers to a job and measure the speedup. Its serial part sets a limit, and coordination has a cost.",
-    topics: &[
-        "speedup",
-        "scalability",
-        "serial fraction",
-        "barrier",
-        "Gustafson",
-        "load imbalance",
-        "strong scaling",
-        "weak scaling",
-        "CPU cores",
-    ],
-    prompt: ("Add workers.", "Most of this job is parallel. Will 16 workers make it 16 times as fast?"),
-    actions: &[action("Use 16 workers", || run_on(16))],
-    // Any job can trigger these, so they must be true for all settings.
-    hints: &[
-        hint(
-            Predicate::Note("done"),
-            "Only the parallel part is split.",
-            "More workers cannot shorten the serial part. How much faster are 64?",
-        )
-        .with_actions(&[action("Use 64 workers", || run_on(64))]),
-        hint(
-            Predicate::Note("done"),
-            "The serial part sets the limit.",
-            "If a tenth of a fixed job is serial, the speedup stays below 10. This is Amdahl’s law.",
-        )
-        .leads_to("amdahls-law"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Parallel computing",
+        summary: "Add workers to a job and measure the speedup. Its serial part sets a limit, and coordination has a cost.",
+        topics: &[
+            "speedup",
+            "scalability",
+            "serial fraction",
+            "barrier",
+            "Gustafson",
+            "load imbalance",
+            "strong scaling",
+            "weak scaling",
+            "CPU cores",
+        ],
+        aliases: &["gustafson"],
+        alias_settings: &[("gustafson", &[("law", "scaled")])],
+    },
     variants: &[
         correct("The workers get equal pieces, and the serial part waits for all of them."),
         bug(Bugs::NO_BARRIER),
@@ -68,15 +51,31 @@ static INFO: LabInfo = LabInfo {
     params: &[param(Config::WORKERS), param(Config::PARALLEL_PERCENT), param(Config::LAW), param(Config::EXCHANGE_PPM)],
     ops: &[RUN],
     metrics: SpeedupMetrics::IDS,
-    speed: 0.8,
-    showcase: Showcase {
-        commands: || vec![cmd::set(Config::WORKERS, 8).at_ms(2_500), cmd::set(Config::WORKERS, 16).at_ms(4_500)],
-        from_us: 0,
-        until_us: 6_500_000,
-        still_us: 5_600_000,
-        speed: 1.0,
+    guide: GuideInfo {
+        prompt: ("Add workers.", "Most of this job is parallel. Will 16 workers make it 16 times as fast?"),
+        actions: &[action("Use 16 workers", || run_on(16))],
+        // Any job can trigger these, so they must be true for all settings.
+        hints: &[
+            hint(
+                Predicate::Note("done"),
+                "Only the parallel part is split.",
+                "More workers cannot shorten the serial part. How much faster are 64?",
+            )
+            .with_actions(&[action("Use 64 workers", || run_on(64))]),
+            hint(
+                Predicate::Note("done"),
+                "The serial part sets the limit.",
+                "If a tenth of a fixed job is serial, the speedup stays below 10. This is Amdahl’s law.",
+            )
+            .leads_to("amdahls-law"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&WORKERS)],
+    opening: OpeningInfo { speed: 0.8, ..OpeningInfo::DEFAULT },
+    scenario: ScenarioInfo { speed: 0.8, ..ScenarioInfo::DEFAULT },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&WORKERS)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 

@@ -25,42 +25,22 @@ fn run_on(workers: u64) -> Vec<LabCommand> {
 static INFO: LabInfo = LabInfo {
     id: "assembly",
     title: "Divide and conquer",
-    aliases: &["genome-assembly"],
-    family: "Parallel computing",
-    summary: "Workers assemble a genome and merge their results in pairs. Find the number of workers that is fastest.",
-    topics: &[
-        "genome assembly",
-        "merge tree",
-        "parallel reduction",
-        "fork-join",
-        "critical path",
-        "work and span",
-        "contig",
-        "Rayon",
-    ],
-    prompt: (
-        "Are twice the workers twice as fast?",
-        "Workers join fragments of a genome, then merge their results in pairs.",
-    ),
-    actions: &[action("Use 16 workers", || run_on(16))
-        .then_watch("The job runs again. Watch the busy workers halve at each level of merges.")],
-    hints: &[
-        hint(
-            Predicate::Note("done"),
-            "More workers need more merges.",
-            "Each gets fewer fragments, but the levels of merges run one after the other.",
-        )
-        .with_actions(&[action("Use 64 workers", || run_on(64))
-            .then_watch("The job runs again, with two more levels of merges. Will it end sooner?")]),
-        hint(
-            Predicate::Note("done"),
-            "Compare the times.",
-            "Each level of merges adds to the job’s time, however many workers there are.",
-        )
-        .leads_to("divide-and-conquer"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Parallel computing",
+        summary: "Workers assemble a genome and merge their results in pairs. Find the number of workers that is fastest.",
+        topics: &[
+            "genome assembly",
+            "merge tree",
+            "parallel reduction",
+            "fork-join",
+            "critical path",
+            "work and span",
+            "contig",
+            "Rayon",
+        ],
+        aliases: &["genome-assembly"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Pieces are joined only on overlaps that are too long to match by chance."),
         bug(Bugs::SHORT_OVERLAP),
@@ -74,15 +54,35 @@ static INFO: LabInfo = LabInfo {
     ],
     ops: &[RUN],
     metrics: AssemblyMetrics::IDS,
-    speed: 0.15,
-    showcase: Showcase {
-        commands: || vec![cmd::set(Config::WORKERS, 16).at_ms(800)],
-        from_us: 300_000,
-        until_us: 1_600_000,
-        still_us: 1_390_000,
-        speed: 0.2,
+    guide: GuideInfo {
+        prompt: (
+            "Are twice the workers twice as fast?",
+            "Workers join fragments of a genome, then merge their results in pairs.",
+        ),
+        actions: &[action("Use 16 workers", || run_on(16))
+            .then_watch("The job runs again. Watch the busy workers halve at each level of merges.")],
+        hints: &[
+            hint(
+                Predicate::Note("done"),
+                "More workers need more merges.",
+                "Each gets fewer fragments, but the levels of merges run one after the other.",
+            )
+            .with_actions(&[action("Use 64 workers", || run_on(64))
+                .then_watch("The job runs again, with two more levels of merges. Will it end sooner?")]),
+            hint(
+                Predicate::Note("done"),
+                "Compare the times.",
+                "Each level of merges adds to the job’s time, however many workers there are.",
+            )
+            .leads_to("divide-and-conquer"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&WORKERS)],
+    opening: OpeningInfo { speed: 0.15, ..OpeningInfo::DEFAULT },
+    scenario: ScenarioInfo { speed: 0.15, ..ScenarioInfo::DEFAULT },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&WORKERS)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 

@@ -29,44 +29,26 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "cancellation",
     title: "Cancellation and deadlines",
-    aliases: &["structured-concurrency", "errgroup"],
-    family: "Parallel computing",
-    summary: "The deadline has passed, and the tasks are still running. Drag it, and see what it takes to stop them.",
-    topics: &[
-        "cooperative cancellation",
-        "deadline",
-        "timeout",
-        "context",
-        "structured concurrency",
-        "goroutine leak",
-        "wait group",
-        "errgroup",
-        "select",
-        "CancellationToken",
-        "Go",
-        "Rust",
-    ],
-    prompt: ("A request's tasks share one deadline.", "Will they stop when it passes, or when one of them fails?"),
-    actions: &[action("Rerun with an error", || {
-        vec![cmd::request(PROCESS, Op::Rerun), cmd::request(PROCESS, Op::Fail(1))]
-    })],
-    prompt_allows: &["set"],
-    hints: &[
-        hint(
-            Predicate::Given("fail"),
-            "The first error also cancels the group.",
-            "Once one task has failed, the other results are no longer needed.",
-        ),
-        hint(
-            Predicate::Note("answered"),
-            "The response waited for every task.",
-            "A task stops only when it checks. Drag the deadline, or change how often tasks check.",
-        )
-        .allowing(&["set"])
-        .leads_to("cancellation-and-deadlines"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Parallel computing",
+        summary: "The deadline has passed, and the tasks are still running. Drag it, and see what it takes to stop them.",
+        topics: &[
+            "cooperative cancellation",
+            "deadline",
+            "timeout",
+            "context",
+            "structured concurrency",
+            "goroutine leak",
+            "wait group",
+            "errgroup",
+            "select",
+            "CancellationToken",
+            "Go",
+            "Rust",
+        ],
+        aliases: &["structured-concurrency", "errgroup"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Tasks check for cancellation, and the request waits for all of them and reports the first error."),
         bug(Bugs::IGNORES_CANCEL),
@@ -79,7 +61,6 @@ static INFO: LabInfo = LabInfo {
         param(Config::CHECK_EVERY_MS),
         param(Config::FAIL_ITEM),
     ],
-    opens_with: &[("workload", "steps"), ("deadline-ms", "450"), ("check-every-ms", "400")],
     ops: &[
         op("cancel", "Cancel the request", "Cancels the group, as a caller that hangs up does."),
         op("fail", "Fail a task", "Makes a running task fail at the end of its work.").fault().with(&[ops::number(
@@ -95,15 +76,41 @@ static INFO: LabInfo = LabInfo {
         op("rerun", "Start a new request", "Drops the request, and starts a new one."),
     ],
     metrics: CancellationMetrics::IDS,
-    speed: SPEED,
-    showcase: Showcase {
-        commands: || INFO.opens_with.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0)).collect(),
-        from_us: 150_000,
-        until_us: 790_000,
-        still_us: 780_000,
-        speed: SPEED,
+    guide: GuideInfo {
+        prompt: ("A request's tasks share one deadline.", "Will they stop when it passes, or when one of them fails?"),
+        actions: &[action("Rerun with an error", || {
+            vec![cmd::request(PROCESS, Op::Rerun), cmd::request(PROCESS, Op::Fail(1))]
+        })],
+        hints: &[
+            hint(
+                Predicate::Given("fail"),
+                "The first error also cancels the group.",
+                "Once one task has failed, the other results are no longer needed.",
+            ),
+            hint(
+                Predicate::Note("answered"),
+                "The response waited for every task.",
+                "A task stops only when it checks. Drag the deadline, or change how often tasks check.",
+            )
+            .allowing(&["set"])
+            .leads_to("cancellation-and-deadlines"),
+        ],
+        prompt_allows: &["set"],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&TASKS)],
+    opening: OpeningInfo {
+        settings: &[("workload", "steps"), ("deadline-ms", "450"), ("check-every-ms", "400")],
+        speed: SPEED,
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("workload", "steps"), ("deadline-ms", "450"), ("check-every-ms", "400")],
+        speed: 0.12,
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&TASKS)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 

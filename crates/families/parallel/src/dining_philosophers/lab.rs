@@ -13,7 +13,7 @@ use super::purposes::PURPOSES;
 use super::scene::DinnerScene;
 use super::{Bugs, Settings, Strategy, words};
 use crate::threads::client_model::{RunsRounds, ThreadClients};
-use crate::threads::common::{self, SPEED, STEP, THREADS, count, endings, play, step};
+use crate::threads::common::{self, SPEED, STEP, THREADS, count, endings, step};
 use crate::threads::{Config, Note, PROCESS, Process, Scheduler, Unused};
 
 /// The lab's entry in the catalog.
@@ -31,35 +31,24 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "dining-philosophers",
     title: "Dining philosophers",
-    aliases: &["livelock"],
-    family: "Parallel computing",
-    summary: "Five philosophers share five forks. Play the scheduler to find a deadlock, then try the ways to prevent it.",
-    topics: &[
-        "deadlock",
-        "livelock",
-        "circular wait",
-        "wait-for graph",
-        "lock ordering",
-        "try-lock",
-        "semaphore",
-        "mutex",
-        "threads",
-        "Dijkstra",
-    ],
-    prompt: (
-        "Can you make all five wait forever?",
-        "To play the scheduler, click a philosopher. Each click lets them take one step.",
-    ),
-    actions: &[action("Show me", || (1..=5).map(|philosopher| step(philosopher, 1)).collect())],
-    prompt_allows: &["request"],
-    hints: &[hint(
-        Predicate::Note("deadlocked"),
-        "They are deadlocked.",
-        "Now choose the strategy “Lower fork first”, and try to do it again.",
-    )
-    .expecting_violation()
-    .leads_to("dining-philosophers")],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Parallel computing",
+        summary: "Five philosophers share five forks. Play the scheduler to find a deadlock, then try the ways to prevent it.",
+        topics: &[
+            "deadlock",
+            "livelock",
+            "circular wait",
+            "wait-for graph",
+            "lock ordering",
+            "try-lock",
+            "semaphore",
+            "mutex",
+            "threads",
+            "Dijkstra",
+        ],
+        aliases: &["livelock"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("All philosophers follow the strategy that you choose. Memory is sequentially consistent."),
         bug(Bugs::ALL_LEFT_FIRST).with(&[MANY_MEALS]),
@@ -72,18 +61,36 @@ static INFO: LabInfo = LabInfo {
         param(Settings::STRATEGY),
         param(Config::SCHEDULER),
     ],
-    opens_with: &[("strategy", "none"), ("scheduler", "by-hand")],
     ops: &[STEP.with(&common::step_args("philosophers"))],
     metrics: DinnerMetrics::IDS,
-    speed: SPEED,
-    showcase: Showcase {
-        commands: || [cmd::set_text("strategy", "none").at_ms(0)].into_iter().chain(play(&[0, 2, 4, 1, 3])).collect(),
-        from_us: 0,
-        until_us: 9_000,
-        still_us: 6_000,
-        speed: SPEED,
+    guide: GuideInfo {
+        prompt: (
+            "Can you make all five wait forever?",
+            "To play the scheduler, click a philosopher. Each click lets them take one step.",
+        ),
+        actions: &[action("Show me", || (1..=5).map(|philosopher| step(philosopher, 1)).collect())],
+        hints: &[hint(
+            Predicate::Note("deadlocked"),
+            "They are deadlocked.",
+            "Now choose the strategy “Lower fork first”, and try to do it again.",
+        )
+        .expecting_violation()
+        .leads_to("dining-philosophers")],
+        prompt_allows: &["request"],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&THREADS)],
+    opening: OpeningInfo {
+        settings: &[("strategy", "none"), ("scheduler", "by-hand")],
+        speed: SPEED,
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("strategy", "none"), ("scheduler", "by-hand")],
+        speed: 0.002,
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&THREADS)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 

@@ -33,44 +33,25 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "fan-out-fan-in",
     title: "Fan-out, fan-in",
-    aliases: &["fan-in", "reorder-buffer"],
-    alias_settings: &[("reorder-buffer", &[("merge", "ordered")])],
-    family: "Parallel computing",
-    summary: "Spread items over workers and merge the results in order. One empty slot holds back all the full ones behind it.",
-    topics: &[
-        "head-of-line blocking",
-        "straggler",
-        "ordered merge",
-        "scatter-gather",
-        "wait group",
-        "errgroup",
-        "channels",
-        "stream processing",
-        "staged data processing",
-        "Go",
-        "Rust",
-    ],
-    prompt: (
-        "Item 1 is slow. Watch its slot.",
-        "In an ordered merge, later results pile up behind it. Can you limit the pile?",
-    ),
-    actions: &[action("Use a window of 4", || run_with(Merge::Ordered, 4))],
-    hints: &[
-        hint(
-            Predicate::Note("window-full"),
-            "A smaller pile, but idle workers.",
-            "The window bounds memory and costs time. What if the order does not matter?",
-        )
-        .with_actions(&[action("Drop the order", || run_with(Merge::Unordered, 0))]),
-        hint(
-            Predicate::Note("overtook"),
-            "Now results pass the straggler.",
-            "Each is delivered as soon as it is ready. The job still ends with its slowest item.",
-        )
-        .leads_to("fan-out-fan-in"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Parallel computing",
+        summary: "Spread items over workers and merge the results in order. One empty slot holds back all the full ones behind it.",
+        topics: &[
+            "head-of-line blocking",
+            "straggler",
+            "ordered merge",
+            "scatter-gather",
+            "wait group",
+            "errgroup",
+            "channels",
+            "stream processing",
+            "staged data processing",
+            "Go",
+            "Rust",
+        ],
+        aliases: &["fan-in", "reorder-buffer"],
+        alias_settings: &[("reorder-buffer", &[("merge", "ordered")])],
+    },
     variants: &[
         correct("Only the merger adds to the sum, and the result channel closes after the last worker ends."),
         bug(Bugs::RACY_SUM),
@@ -86,18 +67,35 @@ static INFO: LabInfo = LabInfo {
         param(Config::WINDOW),
         param(Config::FAIL_ITEM),
     ],
-    opens_with: &[("merge", "ordered")],
     ops: &[op("run", "Run again", "Starts the job over with the current settings.")],
     metrics: FanMetrics::IDS,
-    speed: SPEED,
-    showcase: Showcase {
-        commands: || vec![cmd::set(Config::MERGE, Merge::Ordered).at_ms(0)],
-        from_us: 0,
-        until_us: 595_000,
-        still_us: 590_000,
-        speed: SPEED,
+    guide: GuideInfo {
+        prompt: (
+            "Item 1 is slow. Watch its slot.",
+            "In an ordered merge, later results pile up behind it. Can you limit the pile?",
+        ),
+        actions: &[action("Use a window of 4", || run_with(Merge::Ordered, 4))],
+        hints: &[
+            hint(
+                Predicate::Note("window-full"),
+                "A smaller pile, but idle workers.",
+                "The window bounds memory and costs time. What if the order does not matter?",
+            )
+            .with_actions(&[action("Drop the order", || run_with(Merge::Unordered, 0))]),
+            hint(
+                Predicate::Note("overtook"),
+                "Now results pass the straggler.",
+                "Each is delivered as soon as it is ready. The job still ends with its slowest item.",
+            )
+            .leads_to("fan-out-fan-in"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&WORKERS)],
+    opening: OpeningInfo { settings: &[("merge", "ordered")], speed: SPEED, ..OpeningInfo::DEFAULT },
+    scenario: ScenarioInfo { settings: &[("merge", "ordered")], speed: 0.1, ..ScenarioInfo::DEFAULT },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&WORKERS)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 

@@ -34,74 +34,27 @@ static INFO: LabInfo = LabInfo {
     id: "map-reduce",
     revision: 2,
     title: "MapReduce",
-    aliases: &["mapreduce", "word-count"],
-    alias_settings: &[("word-count", &[("job", "word-count")])],
-    family: "Parallel computing",
-    summary: "Count the words of a text on several machines: map, shuffle and reduce. Then a hot key and a slow worker hold up the job.",
-    topics: &[
-        "Hadoop",
-        "Spark",
-        "HDFS",
-        "batch processing",
-        "word count",
-        "shuffle",
-        "data skew",
-        "hot key",
-        "combiner",
-        "straggler",
-        "speculative execution",
-        "backup task",
-        "hash partitioning",
-    ],
-    prompt: (
-        "How can several machines count one text?",
-        "Map makes pairs, the shuffle groups them, and reduce adds them up.",
-    ),
-    prompt_allows: &["count"],
-    actions: &[action("Count a sentence", || {
-        vec![cmd::set(Config::INPUT, Input::Text), cmd::request("m1", Op::Count(SECOND_TEXT.into()))]
-    })
-    .then_watch("Two workers each map half of the text to (word, 1) pairs. Watch where the pairs go.")],
-    hints: &[
-        hint(
-            Predicate::Note("finished"),
-            "This is MapReduce: map, shuffle, reduce.",
-            "Equal words meet at one worker, their reducer. Select the coordinator to try your text.",
-        )
-        .allowing(&["count"])
-        .with_actions(&[action("Count a big text", || {
-            run_with(&[("input", "corpus"), ("hot-words", HOT_WORDS), ("combiner", "off"), ("backups", "off")])
-        })
-        .then_watch("Eight maps (M) feed four reducers (R). Most of the words are “the”. Who gets them?")]),
-        hint(
-            Predicate::Note("skewed"),
-            "One reducer gets every “the”, and most of the work.",
-            "This is data skew. A combiner helps: each map adds up its own words before the shuffle.",
-        )
-        .with_actions(&[action("Use a combiner", || run_with(&[("combiner", "on")]))
-            .then_watch("The job runs again. Count the pairs that the maps send.")]),
-        hint(
-            Predicate::Note("combined"),
-            "Each map now sends each word only once.",
-            "The reducers have similar loads again. But what if a machine is slow?",
-        )
-        .with_actions(&[action("Slow down Worker 4", || run_with(&[("straggler", SLOWDOWN), ("backups", "off")]))]),
-        hint(
-            Predicate::Given("straggler"),
-            "One slow worker, a straggler, holds up the job.",
-            "Watch the others finish and sit idle. They could run a copy of its task.",
-        )
-        .with_actions(&[action("Use backup tasks", || run_with(&[("straggler", SLOWDOWN), ("backups", "on")]))
-            .then_watch("The job runs again. Watch an idle worker copy the straggler’s task.")]),
-        hint(
-            Predicate::Note("backup-won"),
-            "A backup task finished first.",
-            "This is speculative execution. You write map and reduce; MapReduce handles the rest.",
-        )
-        .leads_to("map-reduce"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Parallel computing",
+        summary: "Count the words of a text on several machines: map, shuffle and reduce. Then a hot key and a slow worker hold up the job.",
+        topics: &[
+            "Hadoop",
+            "Spark",
+            "HDFS",
+            "batch processing",
+            "word count",
+            "shuffle",
+            "data skew",
+            "hot key",
+            "combiner",
+            "straggler",
+            "speculative execution",
+            "backup task",
+            "hash partitioning",
+        ],
+        aliases: &["mapreduce", "word-count"],
+        alias_settings: &[("word-count", &[("job", "word-count")])],
+    },
     variants: &[
         correct("The coordinator commits one attempt per task, and reruns the maps whose output was on a dead worker."),
         bug(Bugs::DOUBLE_COUNTS_RETRIES).with(&[("straggler", Setting::number(10))]),
@@ -125,16 +78,6 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[
-        ("combiner", "off"),
-        ("backups", "off"),
-        ("map-ms", "800"),
-        ("pair-us", "800"),
-        ("dead-after-ms", "2000"),
-        ("latency-ms", "150..150"),
-    ],
-    plain_settings: &[("input", "text")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("count", "Count words", "The coordinator abandons its job, and counts the words of this text.")
             .with(&[text("Text", "it is what it is", TEXT_CHARS_MAX)])
@@ -143,19 +86,73 @@ static INFO: LabInfo = LabInfo {
         op("run", "Run the job again", "The coordinator abandons its job and starts a new one.").for_any_node(),
     ],
     metrics: JobMetrics::IDS,
-    speed: 0.55,
-    showcase: Showcase {
-        commands: || {
-            let settings = INFO.opens_with.iter().chain(INFO.plain_settings);
-            settings.map(|(key, value)| cmd::set_text(key, value).at_ms(0)).collect()
-        },
-        from_us: 600_000,
-        until_us: 3_000_000,
-        still_us: 2_500_000,
-        speed: 0.5,
+    guide: GuideInfo {
+        prompt: (
+            "How can several machines count one text?",
+            "Map makes pairs, the shuffle groups them, and reduce adds them up.",
+        ),
+        actions: &[action("Count a sentence", || {
+            vec![cmd::set(Config::INPUT, Input::Text), cmd::request("m1", Op::Count(SECOND_TEXT.into()))]
+        })
+        .then_watch("Two workers each map half of the text to (word, 1) pairs. Watch where the pairs go.")],
+        hints: &[
+            hint(
+                Predicate::Note("finished"),
+                "This is MapReduce: map, shuffle, reduce.",
+                "Equal words meet at one worker, their reducer. Select the coordinator to try your text.",
+            )
+            .allowing(&["count"])
+            .with_actions(&[action("Count a big text", || {
+                run_with(&[("input", "corpus"), ("hot-words", HOT_WORDS), ("combiner", "off"), ("backups", "off")])
+            })
+            .then_watch("Eight maps (M) feed four reducers (R). Most of the words are “the”. Who gets them?")]),
+            hint(
+                Predicate::Note("skewed"),
+                "One reducer gets every “the”, and most of the work.",
+                "This is data skew. A combiner helps: each map adds up its own words before the shuffle.",
+            )
+            .with_actions(&[action("Use a combiner", || run_with(&[("combiner", "on")]))
+                .then_watch("The job runs again. Count the pairs that the maps send.")]),
+            hint(
+                Predicate::Note("combined"),
+                "Each map now sends each word only once.",
+                "The reducers have similar loads again. But what if a machine is slow?",
+            )
+            .with_actions(&[action("Slow down Worker 4", || run_with(&[("straggler", SLOWDOWN), ("backups", "off")]))]),
+            hint(
+                Predicate::Given("straggler"),
+                "One slow worker, a straggler, holds up the job.",
+                "Watch the others finish and sit idle. They could run a copy of its task.",
+            )
+            .with_actions(&[action("Use backup tasks", || run_with(&[("straggler", SLOWDOWN), ("backups", "on")]))
+                .then_watch("The job runs again. Watch an idle worker copy the straggler’s task.")]),
+            hint(
+                Predicate::Note("backup-won"),
+                "A backup task finished first.",
+                "This is speculative execution. You write map and reduce; MapReduce handles the rest.",
+            )
+            .leads_to("map-reduce"),
+        ],
+        prompt_allows: &["count"],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::RESULT)],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[
+            ("combiner", "off"),
+            ("backups", "off"),
+            ("map-ms", "800"),
+            ("pair-us", "800"),
+            ("dead-after-ms", "2000"),
+            ("latency-ms", "150..150"),
+            ("input", "text"),
+        ],
+        speed: 0.55,
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&panes::RESULT)], ..Capabilities::DEFAULT },
 };
 
 /// A sweep injects faults for this long.
@@ -234,7 +231,7 @@ impl Lab for MapReduceLab {
     }
 
     /// Opens while the first assignments are on their way.
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         world.cluster().link.latency_us.0.min(400_000) / 2
     }
 

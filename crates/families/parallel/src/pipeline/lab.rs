@@ -26,55 +26,32 @@ const CALM_US: u64 = 7_000_000;
 
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
+/// Without the timeline, the lab opens with items on their way.
+pub(super) const SHOW_TIMELINE: ParamInfo = live(display_option("timeline", "Show the workers’ timeline", true));
+
 pub(super) static INFO: LabInfo = LabInfo {
     id: "pipeline",
     title: "Pipelines and backpressure",
-    aliases: &["pipelining", "csp"],
-    family: "Parallel computing",
-    summary: "Slow down one stage and watch backpressure spread upstream. Then find the only place where a worker helps.",
-    topics: &[
-        "backpressure",
-        "bottleneck",
-        "throughput",
-        "bounded buffer",
-        "producer-consumer",
-        "channels",
-        "rendezvous",
-        "CSP",
-        "stream processing",
-        "staged data processing",
-        "Go",
-        "Rust",
-    ],
-    prompt: (
-        "A pipeline is an assembly line for data.",
-        "Three stages work at once, with short queues (channels) between them.",
-    ),
-    actions: &[action("Slow down stage 3", || vec![cmd::set(Config::STAGE_3_MS, 60)])
-        .then_watch("Stage 3 now takes 60 ms per item. Watch the channels fill up.")],
-    hints: &[
-        hint(
-            Predicate::Note("backpressure"),
-            "One slow stage holds up all before it.",
-            "A full channel blocks its sender: backpressure. Would a second worker help stage 1?",
-        )
-        .with_actions(&[action("Add a worker to stage 1", || vec![cmd::set(Config::WORKERS_1, 2)])]),
-        hint(
-            Predicate::Given("workers-1"),
-            "No faster: stage 1 only waits longer.",
-            "The slowest stage, the bottleneck, sets the pace. Try a worker there.",
-        )
-        .with_actions(&[action("Add a worker to stage 3", || vec![cmd::set(Config::WORKERS_3, 2)])
-            .then_watch("Stage 3 now has two workers. Watch the items per second.")]),
-        hint(
-            Predicate::Given("workers-3"),
-            "A pipeline is as fast as its slowest stage.",
-            "Workers help only at that bottleneck. Use + and − to get back to 50 items per second.",
-        )
-        .once(Predicate::figure_at_least(0, 28))
-        .leads_to("pipelines-and-backpressure"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Parallel computing",
+        summary: "Slow down one stage and watch backpressure spread upstream. Then find the only place where a worker helps.",
+        topics: &[
+            "backpressure",
+            "bottleneck",
+            "throughput",
+            "bounded buffer",
+            "producer-consumer",
+            "channels",
+            "rendezvous",
+            "CSP",
+            "stream processing",
+            "staged data processing",
+            "Go",
+            "Rust",
+        ],
+        aliases: &["pipelining", "csp"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Channels are bounded, and the last worker of each stage closes its output."),
         bug(Bugs::REPEATS_LAST),
@@ -91,27 +68,56 @@ pub(super) static INFO: LabInfo = LabInfo {
         param(Config::WORKERS_2),
         param(Config::WORKERS_3),
         param(Config::SERVICE),
-        param(Config::TIMELINE),
+        SHOW_TIMELINE,
     ],
-    opens_with: &[("items", "1001"), ("stage-1-ms", "20"), ("stage-2-ms", "20")],
-    plain_settings: &[("timeline", "off")],
     ops: &[op("stall", "Stall a stage", "Makes a stage's next item take longer.").fault().with(&[
         ops::number("Stage", 3, (1, STAGES as i64)),
         ops::number("Extra time (ms)", 200, (1, MAX_STALL_MS.cast_signed())),
     ])],
     metrics: PipelineMetrics::IDS,
-    speed: SPEED,
-    showcase: Showcase {
-        commands: || {
-            let balance = [Config::STAGE_1_MS, Config::STAGE_2_MS].map(|stage| cmd::set(stage, 20).at_ms(0));
-            balance.into_iter().chain([cmd::set(Config::STAGE_3_MS, 60).at_ms(200)]).collect()
-        },
-        from_us: 160_000,
-        until_us: 429_000,
-        still_us: 425_000,
-        speed: SPEED,
+    guide: GuideInfo {
+        prompt: (
+            "A pipeline is an assembly line for data.",
+            "Three stages work at once, with short queues (channels) between them.",
+        ),
+        actions: &[action("Slow down stage 3", || vec![cmd::set(Config::STAGE_3_MS, 60)])
+            .then_watch("Stage 3 now takes 60 ms per item. Watch the channels fill up.")],
+        hints: &[
+            hint(
+                Predicate::Note("backpressure"),
+                "One slow stage holds up all before it.",
+                "A full channel blocks its sender: backpressure. Would a second worker help stage 1?",
+            )
+            .with_actions(&[action("Add a worker to stage 1", || vec![cmd::set(Config::WORKERS_1, 2)])]),
+            hint(
+                Predicate::Given("workers-1"),
+                "No faster: stage 1 only waits longer.",
+                "The slowest stage, the bottleneck, sets the pace. Try a worker there.",
+            )
+            .with_actions(&[action("Add a worker to stage 3", || vec![cmd::set(Config::WORKERS_3, 2)])
+                .then_watch("Stage 3 now has two workers. Watch the items per second.")]),
+            hint(
+                Predicate::Given("workers-3"),
+                "A pipeline is as fast as its slowest stage.",
+                "Workers help only at that bottleneck. Use + and − to get back to 50 items per second.",
+            )
+            .once(Predicate::figure_at_least(0, 28))
+            .leads_to("pipelines-and-backpressure"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&WORKERS)],
+    opening: OpeningInfo {
+        settings: &[("items", "1001"), ("stage-1-ms", "20"), ("stage-2-ms", "20"), ("timeline", "off")],
+        speed: SPEED,
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("items", "1001"), ("stage-1-ms", "20"), ("stage-2-ms", "20")],
+        speed: 0.04,
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&WORKERS)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 
@@ -159,8 +165,8 @@ impl Lab for PipelineLab {
     }
 
     /// The timeline shows how the pipeline fills. Without it, the lab opens once the flow is steady.
-    fn opening_us(world: &World<Process>) -> u64 {
-        if world.config().timeline { 0 } else { 300_000 }
+    fn opening_us(LabContext { display, .. }: LabContext<'_, Self>) -> u64 {
+        if display.is_on(&SHOW_TIMELINE) { 0 } else { 300_000 }
     }
 
     fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {

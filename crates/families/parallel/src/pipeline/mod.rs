@@ -57,9 +57,6 @@ struct Config {
         live
     )]
     service: Service,
-    /// It changes only the picture and the moment at which the lab opens.
-    #[param(title = "Show the workers’ timeline", default = true, live)]
-    timeline: bool,
     bugs: Bugs,
 }
 

@@ -80,7 +80,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
         "Varying times make stages wait, unless buffers absorb them.",
     ),
     setting(
-        Config::TIMELINE.key,
+        super::lab::SHOW_TIMELINE.key,
         "The timeline shows when each worker works, is blocked or starves.",
         "Showing or hiding the timeline changes only the picture.",
     ),

@@ -13,7 +13,7 @@ use super::purposes::PURPOSES;
 use super::scene::RaceScene;
 use super::{Bugs, Guard, Settings, words};
 use crate::threads::client_model::{RunsRounds, ThreadClients};
-use crate::threads::common::{self, SPEED, STEP, THREADS, count, endings, play};
+use crate::threads::common::{self, SPEED, STEP, THREADS, count, endings};
 use crate::threads::{Config, Note, PROCESS, Process, Unused};
 
 /// The lab's entry in the catalog.
@@ -31,48 +31,26 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "race",
     title: "Race conditions",
-    aliases: &["race-condition", "lost-update"],
-    family: "Parallel computing",
-    summary: "Threads add to a shared counter, and their updates can vanish. Play the scheduler and lose one by hand.",
-    topics: &[
-        "data race",
-        "lost update",
-        "read-modify-write",
-        "interleaving",
-        "mutex",
-        "atomic",
-        "semaphore",
-        "read-write lock",
-        "critical section",
-        "threads",
-        "Go",
-        "Rust",
-    ],
-    prompt: (
-        "Can the threads lose an update?",
-        "Each adds 3 to the counter. To play the scheduler, press Step in any order.",
-    ),
-    actions: &[SHOW_ME],
-    prompt_allows: &["request"],
-    hints: &[
-        hint(
-            Predicate::Note("stale"),
-            "A register went out of date.",
-            "One thread loaded the counter, and then another changed it. What will the first store?",
-        )
-        // With a button, this step would wait for the reader while a scheduler runs the threads to their end.
-        .allowing(&["request", "scheduler"])
-        .expecting_violation(),
-        hint(
-            Predicate::Note("overwrote"),
-            "An update is lost.",
-            "Click a bar to replay another interleaving, or choose a guard.",
-        )
-        .allowing(&["request"])
-        .expecting_violation()
-        .leads_to("race-conditions"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Parallel computing",
+        summary: "Threads add to a shared counter, and their updates can vanish. Play the scheduler and lose one by hand.",
+        topics: &[
+            "data race",
+            "lost update",
+            "read-modify-write",
+            "interleaving",
+            "mutex",
+            "atomic",
+            "semaphore",
+            "read-write lock",
+            "critical section",
+            "threads",
+            "Go",
+            "Rust",
+        ],
+        aliases: &["race-condition", "lost-update"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("All threads use the guard that you choose. Memory is sequentially consistent."),
         bug(Bugs::NO_LOCK),
@@ -81,21 +59,47 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::TWO_PERMITS),
     ],
     params: &[param(Settings::THREADS), param(Settings::INCREMENTS), param(Settings::GUARD), param(Config::SCHEDULER)],
-    opens_with: &[("guard", "none"), ("scheduler", "by-hand")],
     ops: &[STEP.with(&common::step_args("threads"))],
     metrics: RaceMetrics::IDS,
-    speed: SPEED,
-    showcase: Showcase {
-        commands: || {
-            let schedule = play(&[0, 0, 1, 1, 1, 1, 1, 1, 0, 1, 1, 1]);
-            [cmd::set_text("guard", "none").at_ms(0)].into_iter().chain(schedule).collect()
-        },
-        from_us: 0,
-        until_us: 12_900,
-        still_us: 8_900,
-        speed: SPEED,
+    guide: GuideInfo {
+        prompt: (
+            "Can the threads lose an update?",
+            "Each adds 3 to the counter. To play the scheduler, press Step in any order.",
+        ),
+        actions: &[SHOW_ME],
+        hints: &[
+            hint(
+                Predicate::Note("stale"),
+                "A register went out of date.",
+                "One thread loaded the counter, and then another changed it. What will the first store?",
+            )
+            // With a button, this step would wait for the reader while a scheduler runs the threads to their end.
+            .allowing(&["request", "scheduler"])
+            .expecting_violation(),
+            hint(
+                Predicate::Note("overwrote"),
+                "An update is lost.",
+                "Click a bar to replay another interleaving, or choose a guard.",
+            )
+            .allowing(&["request"])
+            .expecting_violation()
+            .leads_to("race-conditions"),
+        ],
+        prompt_allows: &["request"],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&THREADS)],
+    opening: OpeningInfo {
+        settings: &[("guard", "none"), ("scheduler", "by-hand")],
+        speed: SPEED,
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("guard", "none"), ("scheduler", "by-hand")],
+        speed: 0.002,
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&THREADS)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 

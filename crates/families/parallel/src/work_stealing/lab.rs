@@ -20,38 +20,23 @@ pub static ENTRY: Entry = Entry::of::<StealingLab>(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "work-stealing",
     title: "Work stealing",
-    family: "Parallel computing",
-    summary: "A static split leaves three of four workers idle. Stealing balances the load without one contended lock.",
-    topics: &[
-        "scheduler",
-        "deque",
-        "load imbalance",
-        "shared queue",
-        "lock contention",
-        "makespan",
-        "fork-join",
-        "Rayon",
-        "Tokio",
-        "Go",
-    ],
-    prompt: ("Put the idle workers to use.", "Each worker got five tasks, but worker 1 got all the long ones."),
-    actions: &[action("Let them steal", || vec![cmd::set_text("policy", "stealing")])],
-    hints: &[
-        hint(
-            Predicate::Note("stole"),
-            "An idle worker stole a task.",
-            "Would one shared queue do as well on the same tasks?",
-        )
-        .with_actions(&[action("Use a shared queue", || vec![cmd::set_text("policy", "shared-queue")])]),
-        hint(
-            Predicate::Note("done"),
-            "The job is done.",
-            "Press a bar to time that policy. Then hold the lock longer, and compare them again.",
-        )
-        .leads_to("work-stealing"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Parallel computing",
+        summary: "A static split leaves three of four workers idle. Stealing balances the load without one contended lock.",
+        topics: &[
+            "scheduler",
+            "deque",
+            "load imbalance",
+            "shared queue",
+            "lock contention",
+            "makespan",
+            "fork-join",
+            "Rayon",
+            "Tokio",
+            "Go",
+        ],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Each task runs once, and a worker that finds its queue closed leaves."),
         bug(Bugs::GHOST_TASK),
@@ -64,25 +49,44 @@ static INFO: LabInfo = LabInfo {
         param(Config::TASKS),
         param(Config::TASK_MS),
     ],
-    opens_with: &[("workload", "skewed"), ("policy", "static")],
     ops: &[
         RUN,
         op("slow", "Slow worker 1 down", "Its further tasks in this job take four times as long.").fault(),
         op("stop", "Close the queue", "Running tasks finish, and the others are dropped."),
     ],
     metrics: StealingMetrics::IDS,
-    speed: 0.3,
-    showcase: Showcase {
-        commands: || {
-            let opening = INFO.opens_with.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0));
-            opening.chain([cmd::set_text("policy", "stealing").at_ms(2_600)]).collect()
-        },
-        from_us: 1_500_000,
-        until_us: 4_000_000,
-        still_us: 3_700_000,
-        speed: 0.5,
+    guide: GuideInfo {
+        prompt: ("Put the idle workers to use.", "Each worker got five tasks, but worker 1 got all the long ones."),
+        actions: &[action("Let them steal", || vec![cmd::set_text("policy", "stealing")])],
+        hints: &[
+            hint(
+                Predicate::Note("stole"),
+                "An idle worker stole a task.",
+                "Would one shared queue do as well on the same tasks?",
+            )
+            .with_actions(&[action("Use a shared queue", || vec![cmd::set_text("policy", "shared-queue")])]),
+            hint(
+                Predicate::Note("done"),
+                "The job is done.",
+                "Press a bar to time that policy. Then hold the lock longer, and compare them again.",
+            )
+            .leads_to("work-stealing"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&WORKERS)],
+    opening: OpeningInfo {
+        settings: &[("workload", "skewed"), ("policy", "static")],
+        speed: 0.3,
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("workload", "skewed"), ("policy", "static")],
+        speed: 0.3,
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&WORKERS)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 

@@ -29,44 +29,25 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "worker-pool",
     title: "Worker pool",
-    aliases: &["thread-pool"],
-    family: "Parallel computing",
-    summary: "A pool of workers shares one store. Resize the pool, and see what happens to throughput and latency.",
-    topics: &[
-        "thread pool",
-        "pool sizing",
-        "bottleneck",
-        "saturation",
-        "Little's law",
-        "web crawler",
-        "graceful shutdown",
-        "semaphore",
-        "goroutines",
-        "Go",
-        "Rust",
-    ],
-    prompt: ("A pool of workers shares one job queue.", "Each takes a job, works on it, and saves the result."),
-    actions: &[action("Use 6 workers", || vec![cmd::set(Config::WORKERS, 6)])
-        .then_watch("Each free worker takes the next job from the queue. Watch the throughput.")],
-    hints: &[
-        hint(
-            Predicate::Note("resized"),
-            "Six workers do six jobs at a time.",
-            "So far, each worker adds throughput, and no job takes longer. Will many more help?",
-        )
-        .once(Predicate::figure_at_least(0, 1))
-        .with_actions(&[action("Use 20 workers", || vec![cmd::set(Config::WORKERS, 20)])
-            .then_watch("The store takes one write at a time. Watch the workers wait, and the throughput.")]),
-        hint(
-            Predicate::Note("congested"),
-            "The extra workers only wait for the store.",
-            "Size a worker pool to its bottleneck. Drag Workers: how few keep the store busy?",
-        )
-        .once(Predicate::figure_at_least(1, 1_000_000))
-        .allowing(&["workers"])
-        .leads_to("worker-pools"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Parallel computing",
+        summary: "A pool of workers shares one store. Resize the pool, and see what happens to throughput and latency.",
+        topics: &[
+            "thread pool",
+            "pool sizing",
+            "bottleneck",
+            "saturation",
+            "Little's law",
+            "web crawler",
+            "graceful shutdown",
+            "semaphore",
+            "goroutines",
+            "Go",
+            "Rust",
+        ],
+        aliases: &["thread-pool"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Workers share a bounded queue. In a crawl, links that do not fit wait at the coordinator."),
         bug(Bugs::MARK_BEFORE_ENQUEUE).with(CRAWL),
@@ -80,21 +61,36 @@ static INFO: LabInfo = LabInfo {
         param(Config::FRONTIER),
         param(Config::PAGES),
     ],
-    plain_settings: &[("workers", "2")],
     ops: &[op("stop", "Shut down", "Closes the queue. The workers drain it and exit.")],
     metrics: PoolMetrics::IDS,
-    speed: SPEED,
-    showcase: Showcase {
-        commands: || {
-            let sizes = [(0, 2), (1_500, 4), (2_900, 7), (4_300, 14), (6_300, 28)];
-            sizes.map(|(time_ms, size)| cmd::set(Config::WORKERS, size).at_ms(time_ms)).into()
-        },
-        from_us: 4_000_000,
-        until_us: 12_000_000,
-        still_us: 11_800_000,
-        speed: 1.0,
+    guide: GuideInfo {
+        prompt: ("A pool of workers shares one job queue.", "Each takes a job, works on it, and saves the result."),
+        actions: &[action("Use 6 workers", || vec![cmd::set(Config::WORKERS, 6)])
+            .then_watch("Each free worker takes the next job from the queue. Watch the throughput.")],
+        hints: &[
+            hint(
+                Predicate::Note("resized"),
+                "Six workers do six jobs at a time.",
+                "So far, each worker adds throughput, and no job takes longer. Will many more help?",
+            )
+            .once(Predicate::figure_at_least(0, 1))
+            .with_actions(&[action("Use 20 workers", || vec![cmd::set(Config::WORKERS, 20)])
+                .then_watch("The store takes one write at a time. Watch the workers wait, and the throughput.")]),
+            hint(
+                Predicate::Note("congested"),
+                "The extra workers only wait for the store.",
+                "Size a worker pool to its bottleneck. Drag Workers: how few keep the store busy?",
+            )
+            .once(Predicate::figure_at_least(1, 1_000_000))
+            .allowing(&["workers"])
+            .leads_to("worker-pools"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&WORKERS)],
+    opening: OpeningInfo { settings: &[("workers", "2")], speed: SPEED, ..OpeningInfo::DEFAULT },
+    scenario: ScenarioInfo { speed: 0.5, ..ScenarioInfo::DEFAULT },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&WORKERS)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 
@@ -146,7 +142,7 @@ impl Lab for PoolLab {
     }
 
     /// The steady scenario opens once its start-up has left the headlines' window.
-    fn opening_us(world: &World<Pool>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         if world.config().is_crawl() { 0 } else { 4_000_000 }
     }
 

@@ -56,9 +56,6 @@ struct Config {
     timeout_us: u64,
     #[param("lookup-ms", title = "Lookup interval per node (0 = off)", default = 1_000, bounds = 0..=60_000, live)]
     lookup_us: u64,
-    /// Whether dragging a node on the stage requests `rejoin`. It does not affect the run.
-    #[param(title = "A drag changes a node’s identifier", default = false)]
-    draggable: bool,
     space: IdSpace,
     bugs: Bugs,
 }

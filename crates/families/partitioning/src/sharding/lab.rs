@@ -29,60 +29,28 @@ static INFO: LabInfo = LabInfo {
     id: "sharding",
     revision: 2,
     title: "Sharding",
-    aliases: &["shards"],
-    family: "Partitioning",
-    summary: "Spread keys over shards by range or by hash, find the hot shard, and move data while writes continue.",
-    topics: &[
-        "shard key",
-        "hot shard",
-        "hot spot",
-        "resharding",
-        "rebalancing",
-        "range partitioning",
-        "hash partitioning",
-        "scatter-gather",
-        "tail latency",
-        "MongoDB",
-        "Vitess",
-        "Cassandra",
-        "HBase",
-        "Redis Cluster",
-    ],
-    prompt: (
-        "Too much data for one server? Split it.",
-        "Each piece is a shard. It owns a range of keys, and gets their writes.",
-    ),
-    actions: &[RESHARD.then_watch("Four shards, S1 to S4, each get a range of the keys and a server of their own.")],
-    prompt_allows: &["request"],
-    hints: &[
-        hint(
-            Predicate::Given("reshard"),
-            "The shards share the keys and the writes.",
-            "The router sends each write to the shard that owns its key. What if keys only go up?",
-        )
-        .once(WRITES_ARE_SPREAD)
-        .allowing(&["request"])
-        .with_actions(&[action("Use timestamp keys", || {
-            vec![cmd::set(Config::STRATEGY, Strategy::KeyRange), cmd::set(Config::KEY_PATTERN, KeyPattern::Timestamp)]
-        })
-        .then_watch("Each new key is now larger than the last. Watch where the writes go.")]),
-        hint(
-            Predicate::Note("hot-shard"),
-            "One shard takes every write: a hot shard.",
-            "The newest key is always in the last range. A hash would scatter neighboring keys.",
-        )
-        .allowing(&["move-boundary"])
-        .with_actions(&[action("Shard by hash", || vec![cmd::set(Config::STRATEGY, Strategy::HashRange)])
-            .then_watch("A hash scrambles each key to pick its shard. Most keys have to move first.")]),
-        hint(
-            Predicate::Note("rehashed"),
-            "Hash sharding spreads the writes again.",
-            "The price: neighboring keys are scattered, so reading a range must ask every shard.",
-        )
-        .once(WRITES_ARE_SPREAD)
-        .leads_to("sharding-explained"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Partitioning",
+        summary: "Spread keys over shards by range or by hash, find the hot shard, and move data while writes continue.",
+        topics: &[
+            "shard key",
+            "hot shard",
+            "hot spot",
+            "resharding",
+            "rebalancing",
+            "range partitioning",
+            "hash partitioning",
+            "scatter-gather",
+            "tail latency",
+            "MongoDB",
+            "Vitess",
+            "Cassandra",
+            "HBase",
+            "Redis Cluster",
+        ],
+        aliases: &["shards"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("A move copies, catches up, switches ownership and then deletes. Only a key’s owner serves it."),
         bug(Bugs::READS_DURING_MOVE),
@@ -124,28 +92,6 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::STORAGE),
     ],
-    scenario: ScenarioInfo {
-        size: "servers",
-        infrastructure: &["r1"],
-        advice: "`reshard 3` spreads the keys over three shards",
-        ..ScenarioInfo::DEFAULT
-    },
-    opens_with: &[
-        ("strategy", "key-range"),
-        ("keys", "1000"),
-        ("write-every-ms", "60"),
-        ("read-every-ms", "500"),
-        ("scan-every-ms", "0"),
-        ("latency-ms", "85..95"),
-    ],
-    plain_settings: &[
-        ("shards", "1"),
-        ("write-every-ms", "30"),
-        ("latency-ms", "60..66"),
-        ("read-every-ms", "0"),
-        ("copy-ms", "100"),
-    ],
-    plain_names: &["Server 1", "Server 2", "Server 3", "Server 4", "Server 5", "Server 6", "Server 7", "Server 8"],
     ops: &[
         op("reshard", "Reshard", "The router changes the number of shards.")
             .with(&[ops::number("Shards", 5, (1, SHARDS_MAX as i64))])
@@ -168,26 +114,80 @@ static INFO: LabInfo = LabInfo {
             .sent_to(&["r1"]),
     ],
     metrics: ShardingMetrics::IDS,
-    speed: 0.3,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::STRATEGY, Strategy::KeyRange).at_ms(0),
-                cmd::set(Config::KEYS, 1_000).at_ms(0),
-                cmd::set_text("read-every-ms", "0").at_ms(0),
-                cmd::set_text("scan-every-ms", "0").at_ms(0),
-                cmd::set(LATENCY, 85..=95).at_ms(0),
-                cmd::set(Config::KEY_PATTERN, KeyPattern::Timestamp).at_ms(3_000),
-            ]
-        },
-        from_us: 2_400_000,
-        until_us: 4_800_000,
-        still_us: 4_590_000,
-        speed: 0.4,
+    guide: GuideInfo {
+        prompt: (
+            "Too much data for one server? Split it.",
+            "Each piece is a shard. It owns a range of keys, and gets their writes.",
+        ),
+        actions: &[RESHARD.then_watch("Four shards, S1 to S4, each get a range of the keys and a server of their own.")],
+        hints: &[
+            hint(
+                Predicate::Given("reshard"),
+                "The shards share the keys and the writes.",
+                "The router sends each write to the shard that owns its key. What if keys only go up?",
+            )
+            .once(WRITES_ARE_SPREAD)
+            .allowing(&["request"])
+            .with_actions(&[action("Use timestamp keys", || {
+                vec![
+                    cmd::set(Config::STRATEGY, Strategy::KeyRange),
+                    cmd::set(Config::KEY_PATTERN, KeyPattern::Timestamp),
+                ]
+            })
+            .then_watch("Each new key is now larger than the last. Watch where the writes go.")]),
+            hint(
+                Predicate::Note("hot-shard"),
+                "One shard takes every write: a hot shard.",
+                "The newest key is always in the last range. A hash would scatter neighboring keys.",
+            )
+            .allowing(&["move-boundary"])
+            .with_actions(&[action("Shard by hash", || vec![cmd::set(Config::STRATEGY, Strategy::HashRange)])
+                .then_watch("A hash scrambles each key to pick its shard. Most keys have to move first.")]),
+            hint(
+                Predicate::Note("rehashed"),
+                "Hash sharding spreads the writes again.",
+                "The price: neighboring keys are scattered, so reading a range must ask every shard.",
+            )
+            .once(WRITES_ARE_SPREAD)
+            .leads_to("sharding-explained"),
+        ],
+        prompt_allows: &["request"],
+        purposes: PURPOSES,
+        holds_back: &[("shards", "4"), ("write-every-ms", "60"), ("read-every-ms", "500")],
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&SHARDS)],
-    opening_lenses: &[LensKind::Pane(&SHARDS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[
+            ("strategy", "key-range"),
+            ("keys", "1000"),
+            ("write-every-ms", "30"),
+            ("read-every-ms", "0"),
+            ("scan-every-ms", "0"),
+            ("latency-ms", "60..66"),
+            ("shards", "1"),
+            ("copy-ms", "100"),
+        ],
+        names: &["Server 1", "Server 2", "Server 3", "Server 4", "Server 5", "Server 6", "Server 7", "Server 8"],
+        speed: 0.3,
+        lenses: &[LensKind::Pane(&SHARDS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[
+            ("strategy", "key-range"),
+            ("keys", "1000"),
+            ("write-every-ms", "60"),
+            ("read-every-ms", "500"),
+            ("scan-every-ms", "0"),
+            ("latency-ms", "85..95"),
+        ],
+        speed: 0.3,
+        size: "servers",
+        infrastructure: &["r1"],
+        advice: "`reshard 3` spreads the keys over three shards",
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&SHARDS)], ..Capabilities::DEFAULT },
 };
 
 /// A sweep injects faults for `CHAOS_US`, and then runs for `CALM_US`, which is longer than the deadline of a move's step.
@@ -277,7 +277,7 @@ impl Lab for ShardingLab {
         }
     }
 
-    fn opening_us(_: &World<Node>) -> u64 {
+    fn opening_us(_: LabContext<'_, Self>) -> u64 {
         // By then the key space shows the first writes.
         1_500_000
     }

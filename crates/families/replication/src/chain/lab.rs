@@ -21,60 +21,30 @@ static INFO: LabInfo = LabInfo {
     id: "chain",
     revision: 3,
     title: "Chain replication",
-    aliases: &["chain-replication", "craq"],
-    alias_settings: &[("craq", &[("craq", "on")])],
-    family: "Replication",
-    summary: "Writes enter at the head and commit at the tail, so reads from the tail are never stale. CRAQ lets every server answer them.",
-    topics: &[
-        "CRAQ",
-        "head and tail",
-        "strong consistency",
-        "linearizable reads",
-        "stale reads",
-        "primary-backup",
-        "failover",
-        "fencing",
-        "lease",
-        "epoch",
-        "configuration service",
-        "van Renesse",
-        "HyperDex",
-        "FAWN",
-        "Delta",
-        "3FS",
-    ],
-    prompt: (
-        "What if a server in the chain crashes?",
-        "Writes enter at the head and commit at the tail. Until the ack returns, they are dirty.",
-    ),
-    actions: &[action("Crash Server D", || vec![cmd::crash("n4")])],
-    hints: &[
-        hint(
-            Predicate::Given("crash"),
-            "{who} is down. Watch the writes stall.",
-            "The config service removes a silent server only after its lease has expired.",
-        ),
-        hint(
-            Predicate::Note("new-chain"),
-            "The config service cut out the dead server.",
-            "No committed write was lost. Requests resume once everyone knows the new chain.",
-        )
-        .with_actions(&[action("Restart Server D", || vec![cmd::restart("n4")])
-            .then_watch("Watch it catch up before it takes a place in the chain.")]),
-        hint(
-            Predicate::Note("joined"),
-            "The server has rejoined as the tail.",
-            "It copied the old tail first. Could the other servers share the reads?",
-        )
-        .with_actions(&[action("Turn on CRAQ", || vec![cmd::set(Config::CRAQ, true)])]),
-        hint(
-            Predicate::Given("craq"),
-            "With CRAQ, every server answers reads.",
-            "A clean server answers at once. A dirty one asks the tail which version is committed.",
-        )
-        .leads_to("last-and-never-late"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Replication",
+        summary: "Writes enter at the head and commit at the tail, so reads from the tail are never stale. CRAQ lets every server answer them.",
+        topics: &[
+            "CRAQ",
+            "head and tail",
+            "strong consistency",
+            "linearizable reads",
+            "stale reads",
+            "primary-backup",
+            "failover",
+            "fencing",
+            "lease",
+            "epoch",
+            "configuration service",
+            "van Renesse",
+            "HyperDex",
+            "FAWN",
+            "Delta",
+            "3FS",
+        ],
+        aliases: &["chain-replication", "craq"],
+        alias_settings: &[("craq", &[("craq", "on")])],
+    },
     variants: &[
         correct("A write commits when it reaches the tail, and reads return only committed versions."),
         bug(Bugs::READS_ANYWHERE),
@@ -94,8 +64,6 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[("latency-ms", "34..36"), ("write-percent", "60")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("write", "Write", "A client sets x.")
             .with(&[ops::number("Value", 7, (-NUMBER_MAX, NUMBER_MAX))])
@@ -103,20 +71,56 @@ static INFO: LabInfo = LabInfo {
         op("read", "Read", "A client reads x.").for_any_node(),
     ],
     metrics: ChainMetrics::IDS,
-    speed: 0.06,
-    showcase: Showcase {
-        commands: || {
-            let settings = INFO.opens_with.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0));
-            settings.chain([cmd::crash("n4").at_ms(900)]).collect()
-        },
-        from_us: 600_000,
-        until_us: 1_600_000,
-        still_us: 1_380_000,
-        speed: 0.09,
+    guide: GuideInfo {
+        prompt: (
+            "What if a server in the chain crashes?",
+            "Writes enter at the head and commit at the tail. Until the ack returns, they are dirty.",
+        ),
+        actions: &[action("Crash Server D", || vec![cmd::crash("n4")])],
+        hints: &[
+            hint(
+                Predicate::Given("crash"),
+                "{who} is down. Watch the writes stall.",
+                "The config service removes a silent server only after its lease has expired.",
+            ),
+            hint(
+                Predicate::Note("new-chain"),
+                "The config service cut out the dead server.",
+                "No committed write was lost. Requests resume once everyone knows the new chain.",
+            )
+            .with_actions(&[action("Restart Server D", || vec![cmd::restart("n4")])
+                .then_watch("Watch it catch up before it takes a place in the chain.")]),
+            hint(
+                Predicate::Note("joined"),
+                "The server has rejoined as the tail.",
+                "It copied the old tail first. Could the other servers share the reads?",
+            )
+            .with_actions(&[action("Turn on CRAQ", || vec![cmd::set(Config::CRAQ, true)])]),
+            hint(
+                Predicate::Given("craq"),
+                "With CRAQ, every server answers reads.",
+                "A clean server answers at once. A dirty one asks the tail which version is committed.",
+            )
+            .leads_to("last-and-never-late"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::VERSIONS), LensKind::Pane(&panes::EPOCHS), LensKind::Pane(&HISTORY)],
-    opening_lenses: &[LensKind::Pane(&panes::VERSIONS), LensKind::Pane(&panes::EPOCHS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[("latency-ms", "34..36"), ("write-percent", "60")],
+        speed: 0.06,
+        lenses: &[LensKind::Pane(&panes::VERSIONS), LensKind::Pane(&panes::EPOCHS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![
+            LensKind::Pane(&panes::VERSIONS),
+            LensKind::Pane(&panes::EPOCHS),
+            LensKind::Pane(&HISTORY)
+        ],
+        ..Capabilities::DEFAULT
+    },
 };
 
 /// With generated requests, the lab opens at this time, when the first writes are in the chain.
@@ -221,7 +225,7 @@ impl Lab for ChainLab {
         Box::new(ChainScene::new(&run.config()))
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         let first_us = before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Request);
         if world.config().request_us > 0 { first_us.max(OPENING_US) } else { first_us }
     }

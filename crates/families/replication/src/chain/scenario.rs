@@ -5,6 +5,8 @@ use lab::prelude::*;
 use super::{Msg, Node, Ret};
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("latency-ms", "34..36"), ("write-percent", "60")],
+    speed: 0.06,
     named: "n",
     traffic: &["request-every-ms"],
     store: Some(Store::new("write", "read", &["x"])),

@@ -24,68 +24,30 @@ const RUMOR_HAS_SETTLED: Predicate = Predicate::finding(RUMOR_SETTLED);
 static INFO: LabInfo = LabInfo {
     id: "gossip",
     title: "Gossip protocols",
-    aliases: &["epidemic", "swim"],
-    alias_settings: &[("swim", &[("swim", "on")])],
-    family: "Replication",
-    summary: "Each node tells a random peer, and a rumor spreads in a few rounds. Anti-entropy reaches the nodes it missed.",
-    topics: &[
-        "epidemic algorithms",
-        "rumour mongering",
-        "rumor mongering",
-        "anti-entropy",
-        "push-pull",
-        "fan-out",
-        "SWIM",
-        "membership",
-        "failure detector",
-        "last writer wins",
-        "eventual consistency",
-        "Cassandra",
-        "Consul",
-        "Serf",
-        "Redis Cluster",
-        "Demers",
-    ],
-    prompt: (
-        "Gossip spreads news without a central server.",
-        "Each round, every node that knows tells a random peer. Will all hear it?",
-    ),
-    actions: &[action("Start a rumor", || vec![cmd::request(cmd::NodeRef::SelectedOr("n4"), Op::Write)])
-        .then_watch("Colored nodes have heard it. Each passes it on, until it meets a peer that already knew.")],
-    prompt_allows: RUMORS_AND_CUTS,
-    hints: &[
-        hint(
-            Predicate::Given("write"),
-            "The rumor has stopped spreading.",
-            "Nodes go quiet once a peer already knew. That saves messages, but can leave some out.",
-        )
-        .once(RUMOR_HAS_SETTLED)
-        .allowing(RUMORS_AND_CUTS)
-        .with_actions(&[action("Tell 3 peers per round", || {
-            // The setting triggers the next hint, so it comes last. Otherwise the old rumor would count as evidence.
-            vec![cmd::request(cmd::TRIGGERING_NODE, Op::Write), cmd::set(Config::FANOUT, 3)]
-        })
-        .then_watch("A second rumor is out, in a new color. Each node now tells three peers per round.")]),
-        hint(
-            Predicate::Given("fanout"),
-            "More peers per round spread a rumor faster.",
-            "It can still miss a node. To repair that, nodes can regularly compare what they know.",
-        )
-        .once(RUMOR_HAS_SETTLED)
-        .allowing(RUMORS_AND_CUTS)
-        .with_actions(&[action("Compare regularly", || vec![cmd::set(Config::ANTI_ENTROPY_EVERY_MS, 2_000)])
-            .then_watch("Each node now asks a random peer what it knows. Watch those that missed the rumor.")]),
-        hint(
-            Predicate::Given("anti-entropy-every-ms"),
-            "Regular comparing fills the gaps: anti-entropy.",
-            "Rumors are fast but can miss nodes. Anti-entropy never stops, so it reaches them all.",
-        )
-        .once(RUMOR_HAS_SETTLED)
-        .allowing(RUMORS_AND_CUTS)
-        .leads_to("the-newest-value-dies-out"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(action("Start a rumor", || vec![cmd::request("n2", Op::Write)])),
+    listing: ListingInfo {
+        family: "Replication",
+        summary: "Each node tells a random peer, and a rumor spreads in a few rounds. Anti-entropy reaches the nodes it missed.",
+        topics: &[
+            "epidemic algorithms",
+            "rumour mongering",
+            "rumor mongering",
+            "anti-entropy",
+            "push-pull",
+            "fan-out",
+            "SWIM",
+            "membership",
+            "failure detector",
+            "last writer wins",
+            "eventual consistency",
+            "Cassandra",
+            "Consul",
+            "Serf",
+            "Redis Cluster",
+            "Demers",
+        ],
+        aliases: &["epidemic", "swim"],
+        alias_settings: &[("swim", &[("swim", "on")])],
+    },
     variants: &[
         correct(
             "The newer version always wins, no node holds a lock during a call, and a suspected node can refute it.",
@@ -124,39 +86,73 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::QUIET_START),
     ],
-    plain_settings: &[("quiet-start", "on"), ("gossip-every-ms", "400"), ("latency-ms", "174..192")],
-    opens_with: &[
-        ("nodes", "100"),
-        ("rumour", "coin"),
-        ("synchronous", "on"),
-        ("gossip-every-ms", "600"),
-        ("latency-ms", "260..290"),
-    ],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("write", "Start a rumor", "Writes a new value at this node."),
         op("gossip", "Gossip now", "Contacts a peer right away.").with(&[ops::node("Peer", "n2")]),
     ],
     metrics: GossipMetrics::IDS,
-    speed: 1.0,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                // A picture of a hundred nodes is too large for a card.
-                cmd::set(Config::NODES, 64).at_ms(0),
-                cmd::set(Config::SYNCHRONOUS, true).at_ms(0),
-                cmd::set(Config::RUMOUR, StopRule::Coin).at_ms(0),
-                cmd::set(Config::GOSSIP_EVERY_MS, 600..=600).at_ms(0),
-                cmd::set(LATENCY, 260..=290).at_ms(0),
-            ]
-        },
-        from_us: 1_000_000,
-        until_us: 9_000_000,
-        still_us: 8_900_000,
-        speed: 1.5,
+    guide: GuideInfo {
+        prompt: (
+            "Gossip spreads news without a central server.",
+            "Each round, every node that knows tells a random peer. Will all hear it?",
+        ),
+        actions: &[action("Start a rumor", || vec![cmd::request(cmd::NodeRef::SelectedOr("n4"), Op::Write)])
+            .then_watch("Colored nodes have heard it. Each passes it on, until it meets a peer that already knew.")],
+        hints: &[
+            hint(
+                Predicate::Given("write"),
+                "The rumor has stopped spreading.",
+                "Nodes go quiet once a peer already knew. That saves messages, but can leave some out.",
+            )
+            .once(RUMOR_HAS_SETTLED)
+            .allowing(RUMORS_AND_CUTS)
+            .with_actions(&[action("Tell 3 peers per round", || {
+                // The setting triggers the next hint, so it comes last. Otherwise the old rumor would count as evidence.
+                vec![cmd::request(cmd::TRIGGERING_NODE, Op::Write), cmd::set(Config::FANOUT, 3)]
+            })
+            .then_watch("A second rumor is out, in a new color. Each node now tells three peers per round.")]),
+            hint(
+                Predicate::Given("fanout"),
+                "More peers per round spread a rumor faster.",
+                "It can still miss a node. To repair that, nodes can regularly compare what they know.",
+            )
+            .once(RUMOR_HAS_SETTLED)
+            .allowing(RUMORS_AND_CUTS)
+            .with_actions(&[action("Compare regularly", || vec![cmd::set(Config::ANTI_ENTROPY_EVERY_MS, 2_000)])
+                .then_watch("Each node now asks a random peer what it knows. Watch those that missed the rumor.")]),
+            hint(
+                Predicate::Given("anti-entropy-every-ms"),
+                "Regular comparing fills the gaps: anti-entropy.",
+                "Rumors are fast but can miss nodes. Anti-entropy never stops, so it reaches them all.",
+            )
+            .once(RUMOR_HAS_SETTLED)
+            .allowing(RUMORS_AND_CUTS)
+            .leads_to("the-newest-value-dies-out"),
+        ],
+        prompt_allows: RUMORS_AND_CUTS,
+        purposes: PURPOSES,
+        workload: Some(action("Start a rumor", || vec![cmd::request("n2", Op::Write)])),
+        holds_back: &[("quiet-start", "off")],
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::SPREAD), LensKind::Pane(&panes::NODES)],
-    opening_lenses: &[LensKind::Pane(&panes::SPREAD), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[
+            ("nodes", "100"),
+            ("rumour", "coin"),
+            ("synchronous", "on"),
+            ("gossip-every-ms", "400"),
+            ("latency-ms", "174..192"),
+            ("quiet-start", "on"),
+        ],
+        speed: 1.0,
+        lenses: &[LensKind::Pane(&panes::SPREAD), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&panes::SPREAD), LensKind::Pane(&panes::NODES)],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -285,7 +281,7 @@ impl Lab for GossipLab {
         (number > 0).then(|| count(number as usize, "write") + " outranked by an earlier one")
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 500_000, |node, timer| node == NodeId(0) && timer == Timer::Gossip)
     }
 

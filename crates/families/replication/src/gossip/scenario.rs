@@ -5,7 +5,15 @@ use lab::prelude::*;
 use super::{Node, Note, Version};
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
-    settings: &[("nodes", "8"), ("quiet-start", "on"), ("rumour", "off")],
+    settings: &[
+        ("nodes", "8"),
+        ("rumour", "off"),
+        ("synchronous", "on"),
+        ("gossip-every-ms", "600"),
+        ("latency-ms", "260..290"),
+        ("quiet-start", "on"),
+    ],
+    speed: 1.0,
     store: Some(Store::new("write", "", &["Value"])),
     nouns: "rumor|rumour|news|update",
     phrases: &[Phrase::new("tell|infect|start|spread|inject|learn|hear|broadcast", "write")],

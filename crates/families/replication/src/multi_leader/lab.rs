@@ -24,80 +24,32 @@ static INFO: LabInfo = LabInfo {
     id: "multi-leader",
     revision: 2,
     title: "Multi-leader replication",
-    aliases: &["multi-master", "active-active", "master-master"],
-    family: "Replication",
-    summary: "Every server accepts writes, so writes can conflict. Keep siblings, merge the edits, or let the last write win.",
-    topics: &[
-        "conflict resolution",
-        "last write wins",
-        "siblings",
-        "write conflict",
-        "merge",
-        "version vector",
-        "clock skew",
-        "lost update",
-        "circular replication",
-        "ring topology",
-        "star topology",
-        "multi-region",
-        "offline clients",
-        "CouchDB",
-        "Cassandra",
-        "MySQL",
-        "PostgreSQL BDR",
-        "DynamoDB global tables",
-    ],
-    prompt: (
-        "What if two cities edit at once?",
-        "Every server is a leader: it accepts a write at once and replicates it later.",
-    ),
-    actions: &[action("Edit in two cities", || {
-        vec![write("n1", "Hat Sale"), write("n2", "Bag Sale"), cmd::set(Config::WRITE_EVERY_MS, 0)]
-    })],
-    hints: &[
-        hint(
-            Predicate::Note("conflict"),
-            "A write conflict.",
-            "Neither author saw the other’s edit. The titles stay as siblings until someone decides.",
-        )
-        .with_actions(&[action("Decide in New York", || vec![write("n3", "Toy Sale")])]),
-        hint(
-            Predicate::Given("write"),
-            "A new write replaces the titles it has seen.",
-            "Could the servers resolve the next conflict by themselves?",
-        )
-        .once(Predicate::figure_at_most(0, 0))
-        .with_actions(&[action("Merge two edits", || {
-            vec![
-                cmd::set(Config::CONFLICTS, Conflicts::Merge),
-                cmd::set(Config::MERGE, MergeFunction::Words),
-                write("n1", "Big Toy Sale"),
-                write("n2", "Book Sale"),
-            ]
-        })]),
-        hint(
-            Predicate::Note("merged"),
-            "The edits were merged.",
-            "That takes code that understands the data. Many databases just pick a winner.",
-        )
-        .once(Predicate::figure_at_most(0, 0))
-        .with_actions(&[action("Let the last write win", || {
-            vec![
-                cmd::set(Config::CONFLICTS, Conflicts::LastWriteWins),
-                write("n1", "Hat Sale"),
-                write("n2", "Bag Sale"),
-            ]
-        })]),
-        hint(
-            Predicate::Note("dropped"),
-            "A lost update.",
-            "Last write wins discards a saved write, and its author gets no error.",
-        )
-        .expecting_violation()
-        .leads_to("the-later-write-loses"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(action("Edit the title", || vec![write("n2", "Toy Sale")])),
+    listing: ListingInfo {
+        family: "Replication",
+        summary: "Every server accepts writes, so writes can conflict. Keep siblings, merge the edits, or let the last write win.",
+        topics: &[
+            "conflict resolution",
+            "last write wins",
+            "siblings",
+            "write conflict",
+            "merge",
+            "version vector",
+            "clock skew",
+            "lost update",
+            "circular replication",
+            "ring topology",
+            "star topology",
+            "multi-region",
+            "offline clients",
+            "CouchDB",
+            "Cassandra",
+            "MySQL",
+            "PostgreSQL BDR",
+            "DynamoDB global tables",
+        ],
+        aliases: &["multi-master", "active-active", "master-master"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Writes carry version vectors, so servers can detect concurrent ones."),
         bug(Bugs::LWW_WITH_SKEW).with(&[("conflicts", Setting::number(Conflicts::LastWriteWins as u64))]),
@@ -118,30 +70,74 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    // Generated writes are so far apart that the first conflict is the reader's.
-    opens_with: &[("latency-ms", "130..150"), ("merge", "words"), ("write-every-ms", "12000")],
-    scenario: super::scenario::SCENARIO,
     ops: &[op("write", "Edit title", "Writes a new title at this server.").with(&[text("Title", "Welcome", 20)])],
     metrics: LeadersMetrics::IDS,
-    speed: 0.2,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::WRITE_EVERY_MS, 0).at_ms(0),
-                cmd::set(LATENCY, 130..=150).at_ms(0),
-                write("n3", "Sale").at_ms(100),
-                write("n1", "Hat Sale").at_ms(900),
-                write("n2", "Bag Sale").at_ms(900),
-            ]
-        },
-        from_us: 800_000,
-        until_us: 1_700_000,
-        still_us: 1_600_000,
-        speed: 0.2,
+    guide: GuideInfo {
+        prompt: (
+            "What if two cities edit at once?",
+            "Every server is a leader: it accepts a write at once and replicates it later.",
+        ),
+        actions: &[action("Edit in two cities", || {
+            vec![write("n1", "Hat Sale"), write("n2", "Bag Sale"), cmd::set(Config::WRITE_EVERY_MS, 0)]
+        })],
+        hints: &[
+            hint(
+                Predicate::Note("conflict"),
+                "A write conflict.",
+                "Neither author saw the other’s edit. The titles stay as siblings until someone decides.",
+            )
+            .with_actions(&[action("Decide in New York", || vec![write("n3", "Toy Sale")])]),
+            hint(
+                Predicate::Given("write"),
+                "A new write replaces the titles it has seen.",
+                "Could the servers resolve the next conflict by themselves?",
+            )
+            .once(Predicate::figure_at_most(0, 0))
+            .with_actions(&[action("Merge two edits", || {
+                vec![
+                    cmd::set(Config::CONFLICTS, Conflicts::Merge),
+                    cmd::set(Config::MERGE, MergeFunction::Words),
+                    write("n1", "Big Toy Sale"),
+                    write("n2", "Book Sale"),
+                ]
+            })]),
+            hint(
+                Predicate::Note("merged"),
+                "The edits were merged.",
+                "That takes code that understands the data. Many databases just pick a winner.",
+            )
+            .once(Predicate::figure_at_most(0, 0))
+            .with_actions(&[action("Let the last write win", || {
+                vec![
+                    cmd::set(Config::CONFLICTS, Conflicts::LastWriteWins),
+                    write("n1", "Hat Sale"),
+                    write("n2", "Bag Sale"),
+                ]
+            })]),
+            hint(
+                Predicate::Note("dropped"),
+                "A lost update.",
+                "Last write wins discards a saved write, and its author gets no error.",
+            )
+            .expecting_violation()
+            .leads_to("the-later-write-loses"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(action("Edit the title", || vec![write("n2", "Toy Sale")])),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&panes::WRITES)],
-    opening_lenses: &[LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&panes::WRITES), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        // Generated writes are so far apart that the first conflict is the reader's.
+        settings: &[("latency-ms", "130..150"), ("merge", "words"), ("write-every-ms", "12000")],
+        speed: 0.2,
+        lenses: &[LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&panes::WRITES), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&panes::WRITES)],
+        ..Capabilities::DEFAULT
+    },
 };
 
 /// The time for which a sweep injects faults.
@@ -207,7 +203,7 @@ impl Lab for LeadersLab {
         })
     }
 
-    fn opening_us(world: &World<Leader>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         // The first title is on its way to the other servers.
         match before_first(world, 0, |_, timer| timer == Timer::Write) {
             0 => 0,

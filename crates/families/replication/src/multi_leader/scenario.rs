@@ -5,8 +5,14 @@ use lab::prelude::*;
 use super::Leader;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[
+        ("latency-ms", "130..150"),
+        ("merge", "words"),
+        ("write-every-ms", "12000"),
+        ("conflicts", "last-write-wins"),
+    ],
+    speed: 0.2,
     traffic: &["write-every-ms"],
-    settings: &[("conflicts", "last-write-wins")],
     store: Some(Store::new("write", "", &["Title"])),
     events: &[("conflict|conflicts", "conflict|dropped|merged")],
     ..ScenarioInfo::DEFAULT

@@ -3,7 +3,8 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
-    settings: &[("keep-entries", "100")],
+    settings: &[("post-every-ms", "200"), ("latency-ms", "35..50"), ("keep-entries", "100")],
+    speed: 0.07,
     setting_words: &[("failover", "failover-after-ms")],
     ..crate::single_leader::scenario::SCENARIO
 };

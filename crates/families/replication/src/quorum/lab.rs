@@ -19,73 +19,66 @@ const ON: Setting = Setting::number(1);
 const OFF: Setting = Setting::number(0);
 
 /// The lab's description, variants, parameters and operations.
+const NO_WRITE_BACK: Flag = Flag {
+    name: "no-write-back",
+    title: "no write-back",
+    summary: "A read returns as soon as R replicas have answered. One client can see a partial write that the next one misses.",
+};
+
+const W1_R1: Flag = Flag {
+    name: "w1-r1",
+    title: "W = 1, R = 1",
+    summary: "One replica is enough for a read or a write. That is fast and highly available, but reads can be stale.",
+};
+
+const SLOPPY: Flag = Flag {
+    name: "sloppy",
+    title: "sloppy quorum",
+    summary: "Spare servers stand in for unreachable replicas. Writes succeed during a partition, but reads can miss them. It needs spares.",
+};
+
 static INFO: LabInfo = LabInfo {
     id: "quorum",
     title: "Quorums",
-    aliases: &["leaderless-replication", "quorums"],
-    family: "Replication",
-    summary: "Write to W of N replicas and read from R. If W + R > N, the two sets overlap, so a read finds the last write.",
-    topics: &[
-        "R + W > N",
-        "linearizability",
-        "tunable consistency",
-        "Dynamo",
-        "Cassandra",
-        "ScyllaDB",
-        "Riak",
-        "Voldemort",
-        "ABD",
-        "atomic register",
-        "consistency level",
-        "read repair",
-        "write-back",
-        "hinted handoff",
-        "sloppy quorum",
-        "anti-entropy",
-        "Merkle tree",
-        "tombstone",
-        "stale read",
-        "PBS",
-        "eventual consistency",
-        "siblings",
-    ],
-    prompt: ("Shrink the quorums.", "A write goes to 3 of 5 replicas, and a read asks 3. Would 2 and 2 be enough?"),
-    actions: &[action("Set W and R to 2", || vec![cmd::set(Config::W, 2), cmd::set(Config::R, 2)])],
-    hints: &[
-        hint(Predicate::Given("r"), "Reads can be stale unless W + R > N.", "Watch the reader. Then go back to 3 and 3, and crash the replica in the middle.")
-            .with_actions(&[action("Restore and crash", || {
-                vec![cmd::set(Config::W, 3), cmd::set(Config::R, 3), cmd::crash("n3")]
-            })])
-            .expecting_violation(),
-        hint(Predicate::Given("crash"), "With W = R = 3, any three replicas will do.", "After a timeout, a client turns to the others. How many crashes can it survive?")
-            .expecting_violation()
-            .leads_to("three-of-five"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Replication",
+        summary: "Write to W of N replicas and read from R. If W + R > N, the two sets overlap, so a read finds the last write.",
+        topics: &[
+            "R + W > N",
+            "linearizability",
+            "tunable consistency",
+            "Dynamo",
+            "Cassandra",
+            "ScyllaDB",
+            "Riak",
+            "Voldemort",
+            "ABD",
+            "atomic register",
+            "consistency level",
+            "read repair",
+            "write-back",
+            "hinted handoff",
+            "sloppy quorum",
+            "anti-entropy",
+            "Merkle tree",
+            "tombstone",
+            "stale read",
+            "PBS",
+            "eventual consistency",
+            "siblings",
+        ],
+        aliases: &["leaderless-replication", "quorums"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("A read returns the newest of R answers, after making sure that W replicas have stored it."),
-        bug(Flag {
-            name: "no-write-back",
-            title: "no write-back",
-            summary: "A read returns as soon as R replicas have answered. One client can see a partial write that the next one misses.",
-        })
-        .with(&[("write-back", OFF), ("read-repair", OFF)]).with_flaw(&["write-back"]),
+        bug(NO_WRITE_BACK).with(&[("write-back", OFF), ("read-repair", OFF)]).with_flaw(&["write-back"]),
         bug(Bugs::COUNTS_EQUAL_VALUES).with(&[("anti-entropy", OFF)]),
         bug(Bugs::WALL_CLOCK_VERSIONS),
         bug(Bugs::FAILED_WRITE_REAPPEARS),
         bug(Bugs::RESTORE_FROM_OLD_REPLICA),
-        cost(Flag {
-            name: "w1-r1",
-            title: "W = 1, R = 1",
-            summary: "One replica is enough for a read or a write. That is fast and highly available, but reads can be stale.",
-        })
-        .with(&[("r", Setting::number(1)), ("w", Setting::number(1))]).with_flaw(&["r", "w"]),
-        cost(Flag {
-            name: "sloppy",
-            title: "sloppy quorum",
-            summary: "Spare servers stand in for unreachable replicas. Writes succeed during a partition, but reads can miss them. It needs spares.",
-        })
-        .with(&[("sloppy", ON)]).with_flaw(&["sloppy"]),
+        cost(W1_R1).with(&[("r", Setting::number(1)), ("w", Setting::number(1))]).with_flaw(&["r", "w"]),
+        cost(SLOPPY).with(&[("sloppy", ON)]).with_flaw(&["sloppy"]),
         cost(Bugs::WAITS_FOR_ALL),
         bug(Bugs::LAST_WRITE_WINS).with(&[("dynamo", ON)]),
     ],
@@ -116,36 +109,62 @@ static INFO: LabInfo = LabInfo {
         param(Config::LOCAL_QUORUM),
         param(Config::TOMBSTONE_TTL_MS),
     ],
-    sites: Some(&SITES),
-    plain_names: CITIES,
-    // The pause lasts twenty seconds on screen.
-    plain_settings: &[("prefer-fastest", "on"), ("hold-back-ms", "1200")],
-    opens_with: &[
-        ("nearest-first", "on"),
-        ("spares", "0"),
-        ("clients", "2"),
-        ("workload", "turns"),
-        ("request-every-ms", "200"),
-        ("timeout-ms", "60"),
-        ("latency-ms", "19..23"),
-    ],
-    scenario: super::scenario::SCENARIO,
     ops: &[
-        op("write", "Write", "A client sets a key.").with(&[KEY, ops::number("Value", 7, (-NUMBER_MAX, NUMBER_MAX))]).for_any_node(),
+        op("write", "Write", "A client sets a key.")
+            .with(&[KEY, ops::number("Value", 7, (-NUMBER_MAX, NUMBER_MAX))])
+            .for_any_node(),
         op("read", "Read", "A client reads a key.").with(&[KEY]).for_any_node(),
         op("delete", "Delete", "A client deletes a key, which leaves a tombstone.").with(&[KEY]).for_any_node(),
     ],
     metrics: QuorumMetrics::IDS,
-    speed: 0.06,
-    showcase: Showcase {
-        commands: || INFO.opens_with.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0)).collect(),
-        from_us: 400_000,
-        until_us: 800_000,
-        still_us: 533_000,
-        speed: 0.05,
+    guide: GuideInfo {
+        prompt: ("Shrink the quorums.", "A write goes to 3 of 5 replicas, and a read asks 3. Would 2 and 2 be enough?"),
+        actions: &[action("Set W and R to 2", || vec![cmd::set(Config::W, 2), cmd::set(Config::R, 2)])],
+        hints: &[
+            hint(
+                Predicate::Given("r"),
+                "Reads can be stale unless W + R > N.",
+                "Watch the reader. Then go back to 3 and 3, and crash the replica in the middle.",
+            )
+            .with_actions(&[action("Restore and crash", || {
+                vec![cmd::set(Config::W, 3), cmd::set(Config::R, 3), cmd::crash("n3")]
+            })])
+            .expecting_violation(),
+            hint(
+                Predicate::Given("crash"),
+                "With W = R = 3, any three replicas will do.",
+                "After a timeout, a client turns to the others. How many crashes can it survive?",
+            )
+            .expecting_violation()
+            .leads_to("three-of-five"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&HISTORY)],
-    opening_lenses: &[LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&HISTORY), LensKind::Checks],
+    opening: OpeningInfo {
+        // The pause lasts twenty seconds on screen.
+        settings: &[
+            ("nearest-first", "on"),
+            ("spares", "0"),
+            ("clients", "2"),
+            ("workload", "turns"),
+            ("request-every-ms", "200"),
+            ("timeout-ms", "60"),
+            ("latency-ms", "19..23"),
+            ("prefer-fastest", "on"),
+            ("hold-back-ms", "1200"),
+        ],
+        names: CITIES,
+        speed: 0.06,
+        lenses: &[LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&HISTORY), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&HISTORY)],
+        sites: Some(&SITES),
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -312,7 +331,7 @@ impl Lab for QuorumLab {
         (number > 0).then(|| count(number as usize, "stale read"))
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         let config = world.config();
         if config.workload == WorkloadMix::Turns {
             // The second write is about to start, and the first write and read have left their quorums on the stage.

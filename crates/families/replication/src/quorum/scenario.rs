@@ -5,6 +5,16 @@ use lab::prelude::*;
 use super::{Node, Ret, words};
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[
+        ("nearest-first", "on"),
+        ("spares", "0"),
+        ("clients", "2"),
+        ("workload", "turns"),
+        ("request-every-ms", "200"),
+        ("timeout-ms", "60"),
+        ("latency-ms", "19..23"),
+    ],
+    speed: 0.06,
     size: "n",
     majorities: &["r", "w"],
     optional_roles: &["spare"],

@@ -46,65 +46,33 @@ static INFO: LabInfo = LabInfo {
     id: "single-leader",
     revision: 2,
     title: "Single-leader replication",
-    aliases: &["primary-replica", "leader-follower", "master-slave"],
-    family: "Replication",
-    summary: "One server takes all writes, and replicas follow. When it crashes, acknowledged writes can be lost.",
-    topics: &[
-        "asynchronous replication",
-        "semi-synchronous replication",
-        "synchronous replication",
-        "replication lag",
-        "failover",
-        "data loss",
-        "split brain",
-        "fencing",
-        "read replica",
-        "read your writes",
-        "monotonic reads",
-        "session guarantees",
-        "stale read",
-        "lost write",
-        "PostgreSQL",
-        "MySQL",
-        "MongoDB",
-        "Redis",
-        "RPO",
-    ],
-    prompt: (
-        "One leader, the primary, takes all posts.",
-        "Replicas copy its log. If it crashes, is every saved post safe?",
-    ),
-    actions: &[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])
-        .then_watch("The monitor will promote a replica. Watch the red posts, which no replica has copied.")],
-    hints: &[
-        hint(
-            Predicate::Note("takes-over"),
-            "{new} took over, without the posts it had not copied.",
-            "Asynchronous replication says “saved” before it copies. What if it copied first?",
-        )
-        .with_actions(&[action("Restart, and copy first", || {
-            vec![cmd::restart("n1"), cmd::set(Config::MODE, Mode::SemiSync)]
-        })
-        .then_watch("The old primary returns as a replica. New posts now wait for a copy.")])
-        .expecting_violation(),
-        hint(
-            Predicate::Note("posted"),
-            "Now “saved” means that a replica has the post too.",
-            "Each post waits for that copy, so none is saved on one server only. Crash it again.",
-        )
-        .once(Predicate::figure_at_most(0, 0))
-        .with_actions(&[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])
-            .then_watch("The monitor will promote a replica again. Does it have every saved post?")])
-        .expecting_violation(),
-        hint(
-            Predicate::Note("takes-over"),
-            "{new} took over, and this time lost no saved post.",
-            "Waiting for one replica’s copy is called semi-synchronous replication.",
-        )
-        .expecting_violation()
-        .leads_to("your-post-is-gone"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Replication",
+        summary: "One server takes all writes, and replicas follow. When it crashes, acknowledged writes can be lost.",
+        topics: &[
+            "asynchronous replication",
+            "semi-synchronous replication",
+            "synchronous replication",
+            "replication lag",
+            "failover",
+            "data loss",
+            "split brain",
+            "fencing",
+            "read replica",
+            "read your writes",
+            "monotonic reads",
+            "session guarantees",
+            "stale read",
+            "lost write",
+            "PostgreSQL",
+            "MySQL",
+            "MongoDB",
+            "Redis",
+            "RPO",
+        ],
+        aliases: &["primary-replica", "leader-follower", "master-slave"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct(
             "An old primary is fenced off by its epoch. Unless replication is asynchronous, a replica has each post before it is acknowledged.",
@@ -133,33 +101,66 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::CONTACT),
     ],
-    opens_with: &[
-        ("mode", "async"),
-        ("reads", "primary"),
-        ("copy-every-ms", "400"),
-        ("copy-delay-ms", "500"),
-        ("failover-after-ms", "300"),
-        ("post-every-ms", "200"),
-        ("latency-ms", "42..48"),
-    ],
-    scenario: super::scenario::SCENARIO,
     ops: &[POST, READ],
     metrics: ReplicationMetrics::IDS,
-    speed: 0.07,
-    roles: Some(&ROLES),
-    showcase: Showcase {
-        commands: || {
-            let settings = INFO.opens_with.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0));
-            settings.chain([cmd::crash("n1").at_ms(1_700)]).collect()
-        },
-        from_us: 1_200_000,
-        until_us: 2_800_000,
-        still_us: 1_850_000,
-        speed: 0.2,
+    guide: GuideInfo {
+        prompt: (
+            "One leader, the primary, takes all posts.",
+            "Replicas copy its log. If it crashes, is every saved post safe?",
+        ),
+        actions: &[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])
+            .then_watch("The monitor will promote a replica. Watch the red posts, which no replica has copied.")],
+        hints: &[
+            hint(
+                Predicate::Note("takes-over"),
+                "{new} took over, without the posts it had not copied.",
+                "Asynchronous replication says “saved” before it copies. What if it copied first?",
+            )
+            .with_actions(&[action("Restart, and copy first", || {
+                vec![cmd::restart("n1"), cmd::set(Config::MODE, Mode::SemiSync)]
+            })
+            .then_watch("The old primary returns as a replica. New posts now wait for a copy.")])
+            .expecting_violation(),
+            hint(
+                Predicate::Note("posted"),
+                "Now “saved” means that a replica has the post too.",
+                "Each post waits for that copy, so none is saved on one server only. Crash it again.",
+            )
+            .once(Predicate::figure_at_most(0, 0))
+            .with_actions(&[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])
+                .then_watch("The monitor will promote a replica again. Does it have every saved post?")])
+            .expecting_violation(),
+            hint(
+                Predicate::Note("takes-over"),
+                "{new} took over, and this time lost no saved post.",
+                "Waiting for one replica’s copy is called semi-synchronous replication.",
+            )
+            .expecting_violation()
+            .leads_to("your-post-is-gone"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Pane(&HISTORY)],
-    opening_lenses: &[LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[
+            ("mode", "async"),
+            ("reads", "primary"),
+            ("copy-every-ms", "400"),
+            ("copy-delay-ms", "500"),
+            ("failover-after-ms", "300"),
+            ("post-every-ms", "200"),
+            ("latency-ms", "42..48"),
+        ],
+        speed: 0.07,
+        lenses: &[LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&panes::LOG), LensKind::Pane(&panes::LAG), LensKind::Pane(&HISTORY)],
+        roles: Some(&ROLES),
+        ..Capabilities::DEFAULT
+    },
 };
 
 /// Where it opens, in µs: by then there are a few posts.
@@ -275,7 +276,7 @@ impl Lab for ReplicationLab {
         (number > 0).then(|| count(number as usize, "stale read"))
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         OPENING_US + world.config().delay_us
     }
 

@@ -6,10 +6,20 @@ use super::log::Entry;
 use super::{Msg, Node, Op};
 
 pub(crate) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[
+        ("mode", "async"),
+        ("reads", "replica"),
+        ("copy-every-ms", "200"),
+        ("copy-delay-ms", "200"),
+        ("failover-after-ms", "300"),
+        ("post-every-ms", "200"),
+        ("latency-ms", "42..48"),
+        ("session", "off"),
+    ],
+    speed: 0.07,
     size: "replicas",
     named: "n",
     traffic: &["post-every-ms"],
-    settings: &[("reads", "replica"), ("session", "off"), ("copy-every-ms", "200"), ("copy-delay-ms", "200")],
     setting_words: &[("replication", "mode"), ("lag|replication-lag", "copy-delay-ms")],
     store: Some(Store { contact: "contact", ..Store::new("post", "read", &[]) }),
     neutral_words: &[("Posts", "Writes"), ("posts", "writes"), ("post", "write")],

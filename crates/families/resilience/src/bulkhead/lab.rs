@@ -21,58 +21,30 @@ pub static ENTRY: Entry = Entry::of::<BulkheadLab>(&INFO);
 /// The lab's display times.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
-/// The delay that the showcase adds to each shipping call.
-const SLOW_MS: u64 = 1_500;
-const SLOW_DOWN: Op = Op::SetMode(Service::Slow(SLOW_MS));
-/// The guide's delay is longer, so that a full pool stays full while its caption is read.
+/// The guide's delay is so long that a full pool stays full while its caption is read.
 pub(super) const STALL: Op = Op::SetMode(Service::Slow(5_000));
 
 static INFO: LabInfo = LabInfo {
     id: "bulkhead",
     title: "Bulkhead",
-    aliases: &["bulkheads"],
-    family: "Resilience",
-    summary: "Give each dependency its own thread pool, so that a slow one cannot take every thread.",
-    topics: &[
-        "thread pool",
-        "queue",
-        "isolation",
-        "thread starvation",
-        "load shedding",
-        "cascading failure",
-        "Hystrix",
-        "resilience4j",
-        "worker pool",
-        "work queue",
-    ],
-    prompt: (
-        "Can slow shipping break payments?",
-        "Each call to Payments or Shipping holds one of Checkout’s threads until it returns.",
-    ),
-    actions: &[action("Slow down Shipping", || {
-        vec![cmd::request("n3", STALL), cmd::set(Config::SEPARATE_POOLS, false)]
-    })
-    .then_watch("Watch shipments fill the shared pool.")],
-    hints: &[
-        hint(
-            Predicate::Note("rejected"),
-            "Payments is healthy, but its calls fail too.",
-            "Slow shipments hold all of the shared threads. Give each service its own pool.",
-        )
-        .once(Predicate::figure_at_least(0, 20))
-        .within_ms(5_000)
-        .with_actions(&[action("Split the pool", || vec![cmd::set(Config::SEPARATE_POOLS, true)])
-            .then_watch("Shipping is still slow. Watch both pools.")]),
-        hint(
-            Predicate::Note("rejected"),
-            "Shipping’s pool is full, but payments succeed.",
-            "This is a bulkhead: separate pools keep one slow service from taking every thread.",
-        )
-        .once(Predicate::figure_at_most(0, 0))
-        .within_ms(5_000)
-        .leads_to("full-compartment"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Resilience",
+        summary: "Give each dependency its own thread pool, so that a slow one cannot take every thread.",
+        topics: &[
+            "thread pool",
+            "queue",
+            "isolation",
+            "thread starvation",
+            "load shedding",
+            "cascading failure",
+            "Hystrix",
+            "resilience4j",
+            "worker pool",
+            "work queue",
+        ],
+        aliases: &["bulkheads"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Each dependency has its own threads and queue. A call leaves its pool when its client times out."),
         bug(Bugs::SHARED_POOL),
@@ -88,15 +60,6 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::SEPARATE_POOLS),
     ],
-    opens_with: &[("latency-ms", "100..110"), ("call-every-ms", "90"), ("queue", "2")],
-    plain_settings: &[
-        ("separate-pools", "off"),
-        ("latency-ms", "60..65"),
-        ("call-every-ms", "60"),
-        ("queue", "1"),
-        ("patience-ms", "6000"),
-    ],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("call", "Send a burst", "A client sends a burst of calls for one dependency.")
             .with(&[node("Service", "n3"), ops::number("Calls", 18, (1, 1_000))])
@@ -106,16 +69,55 @@ static INFO: LabInfo = LabInfo {
         WORKS,
     ],
     metrics: BulkheadMetrics::IDS,
-    speed: 0.17,
-    showcase: Showcase {
-        commands: || vec![cmd::set(LATENCY, 60..=70).at_ms(0), cmd::request("n3", SLOW_DOWN).at_ms(200)],
-        from_us: 200_000,
-        until_us: 1_800_000,
-        still_us: 1_700_000,
-        speed: 0.3,
+    guide: GuideInfo {
+        prompt: (
+            "Can slow shipping break payments?",
+            "Each call to Payments or Shipping holds one of Checkout’s threads until it returns.",
+        ),
+        actions: &[action("Slow down Shipping", || {
+            vec![cmd::request("n3", STALL), cmd::set(Config::SEPARATE_POOLS, false)]
+        })
+        .then_watch("Watch shipments fill the shared pool.")],
+        hints: &[
+            hint(
+                Predicate::Note("rejected"),
+                "Payments is healthy, but its calls fail too.",
+                "Slow shipments hold all of the shared threads. Give each service its own pool.",
+            )
+            .once(Predicate::figure_at_least(0, 20))
+            .within_ms(5_000)
+            .with_actions(&[action("Split the pool", || vec![cmd::set(Config::SEPARATE_POOLS, true)])
+                .then_watch("Shipping is still slow. Watch both pools.")]),
+            hint(
+                Predicate::Note("rejected"),
+                "Shipping’s pool is full, but payments succeed.",
+                "This is a bulkhead: separate pools keep one slow service from taking every thread.",
+            )
+            .once(Predicate::figure_at_most(0, 0))
+            .within_ms(5_000)
+            .leads_to("full-compartment"),
+        ],
+        purposes: PURPOSES,
+        holds_back: &[("separate-pools", "on")],
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&POOLS), LensKind::Pane(&CALLS)],
-    opening_lenses: &[LensKind::Pane(&POOLS), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[
+            ("latency-ms", "60..65"),
+            ("call-every-ms", "60"),
+            ("queue", "1"),
+            ("separate-pools", "off"),
+            ("patience-ms", "6000"),
+        ],
+        speed: 0.17,
+        lenses: &[LensKind::Pane(&POOLS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&POOLS), LensKind::Pane(&CALLS)],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -201,7 +203,7 @@ impl Lab for BulkheadLab {
         }
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 

@@ -3,6 +3,8 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("latency-ms", "100..110"), ("call-every-ms", "90"), ("queue", "2")],
+    speed: 0.17,
     infrastructure: &["n1"],
     named_first: "n1",
     phrases: &[

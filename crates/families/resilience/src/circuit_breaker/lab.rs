@@ -30,42 +30,23 @@ const PROBE_WAIT_MS: u64 = 6_500;
 static INFO: LabInfo = LabInfo {
     id: "circuit-breaker",
     title: "Circuit breaker",
-    aliases: &["breaker"],
-    family: "Resilience",
-    summary: "Stop calling a failing service, so that callers fail fast and the service can recover.",
-    topics: &[
-        "cascading failure",
-        "fail fast",
-        "half-open",
-        "failure rate",
-        "timeout",
-        "Hystrix",
-        "resilience4j",
-        "Polly",
-        "Netflix",
-    ],
-    prompt: (
-        "What if Payments stops answering?",
-        "A circuit breaker stops the calls to a broken service, so nobody waits for it.",
-    ),
-    actions: &[MAKE_PAYMENTS_HANG.then_watch("The breaker counts the timeouts.")],
-    hints: &[
-        hint(
-            Predicate::Note("open"),
-            "The breaker has tripped.",
-            "While it is open, calls are rejected at once. Now and then, it tries Payments again.",
-        )
-        .with_actions(&[action("Repair Payments", || vec![cmd::request("n2", Op::SetMode(Service::Works))])
-            .then_watch("Soon it lets test calls (probes) through.")]),
-        hint(
-            Predicate::Note("closed"),
-            "The probes succeeded, so calls pass again.",
-            "This is a circuit breaker: it fails fast in an outage, and closes again by itself.",
-        )
-        .within_ms(PROBE_WAIT_MS)
-        .leads_to("circuit-breaker-explained"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Resilience",
+        summary: "Stop calling a failing service, so that callers fail fast and the service can recover.",
+        topics: &[
+            "cascading failure",
+            "fail fast",
+            "half-open",
+            "failure rate",
+            "timeout",
+            "Hystrix",
+            "resilience4j",
+            "Polly",
+            "Netflix",
+        ],
+        aliases: &["breaker"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("The breaker limits its probes, and ignores the results of calls that began in an earlier state."),
         bug(Bugs::LATE_RESULT_COUNTS),
@@ -90,9 +71,6 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::AUTOMATIC),
     ],
-    opens_with: &[("dedicated-clients", "on"), ("latency-ms", "95..105"), ("open-ms", "1500")],
-    plain_settings: &[("open-ms", "500"), ("timeout-ms", "160"), ("call-every-ms", "50"), ("latency-ms", "40..50")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("call", "Request", "A client sends a request for a service.").with(&[node("Service", "n2")]).for_any_node(),
         FAILS,
@@ -100,22 +78,48 @@ static INFO: LabInfo = LabInfo {
         WORKS,
     ],
     metrics: BreakerMetrics::IDS,
-    speed: 0.15,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::DEDICATED_CLIENTS, true).at_ms(0),
-                cmd::set(LATENCY, 95..=105).at_ms(0),
-                cmd::request("n2", HANG).at_ms(2_000),
-            ]
-        },
-        from_us: 2_000_000,
-        until_us: 4_400_000,
-        still_us: 3_860_000,
-        speed: 0.25,
+    guide: GuideInfo {
+        prompt: (
+            "What if Payments stops answering?",
+            "A circuit breaker stops the calls to a broken service, so nobody waits for it.",
+        ),
+        actions: &[MAKE_PAYMENTS_HANG.then_watch("The breaker counts the timeouts.")],
+        hints: &[
+            hint(
+                Predicate::Note("open"),
+                "The breaker has tripped.",
+                "While it is open, calls are rejected at once. Now and then, it tries Payments again.",
+            )
+            .with_actions(&[action("Repair Payments", || vec![cmd::request("n2", Op::SetMode(Service::Works))])
+                .then_watch("Soon it lets test calls (probes) through.")]),
+            hint(
+                Predicate::Note("closed"),
+                "The probes succeeded, so calls pass again.",
+                "This is a circuit breaker: it fails fast in an outage, and closes again by itself.",
+            )
+            .within_ms(PROBE_WAIT_MS)
+            .leads_to("circuit-breaker-explained"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&BREAKERS), LensKind::Pane(&CALLS)],
-    opening_lenses: &[LensKind::Pane(&BREAKERS), LensKind::Pane(&CALLS), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[
+            ("dedicated-clients", "on"),
+            ("latency-ms", "40..50"),
+            ("open-ms", "500"),
+            ("timeout-ms", "160"),
+            ("call-every-ms", "50"),
+        ],
+        speed: 0.15,
+        lenses: &[LensKind::Pane(&BREAKERS), LensKind::Pane(&CALLS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&BREAKERS), LensKind::Pane(&CALLS)],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -192,7 +196,7 @@ impl Lab for BreakerLab {
         oracle.stats.metrics().values()
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 

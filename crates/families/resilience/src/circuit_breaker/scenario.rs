@@ -3,12 +3,13 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("dedicated-clients", "on"), ("latency-ms", "95..105"), ("open-ms", "5000"), ("probes", "1")],
+    speed: 0.15,
     infrastructure: &["n1"],
     named_first: "n1",
     aliases: &[("n1", "breaker|circuit|gateway|client|app|api|caller|frontend|web|checkout")],
     traffic: &["automatic"],
     needs_load: true,
-    settings: &[("open-ms", "5000"), ("probes", "1")],
     setting_words: &[("threshold|failure-threshold", "failures"), ("cooldown", "open-ms")],
     nouns: "probe",
     phrases: &[

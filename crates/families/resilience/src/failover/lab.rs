@@ -28,65 +28,30 @@ static INFO: LabInfo = LabInfo {
     id: "failover",
     revision: 2,
     title: "Multi-region failover",
-    aliases: &["region-failover", "fail-over"],
-    family: "Resilience",
-    summary: "When the primary region fails, a standby takes over. That costs some downtime, and the writes that were not replicated yet.",
-    topics: &[
-        "multi-region",
-        "disaster recovery",
-        "asynchronous replication",
-        "RPO",
-        "RTO",
-        "recovery point objective",
-        "recovery time objective",
-        "failback",
-        "active-passive",
-        "health check",
-        "grey failure",
-        "flapping",
-        "hysteresis",
-        "Route 53",
-        "gray failure",
-        "backup and restore",
-    ],
-    prompt: (
-        "What if the primary region goes down?",
-        "A standby takes over, without the red writes: they are not replicated yet.",
-    ),
-    actions: &[
-        action("Crash US East", || vec![cmd::crash("n2")]).then_watch("US East is down. Watch the health checks fail."),
-        action("Make it fail", || vec![cmd::request("n2", Op::SetMode(Service::Fails))])
-            .then_watch("US East now returns errors. Watch the health checks fail."),
-    ],
-    hints: &[
-        hint(
-            Predicate::Note("failed-over"),
-            "A standby took over, with the writes it had.",
-            "Any write that never reached it is lost. Can the primary move back without a loss?",
-        )
-        .with_actions(&[action("Repair US East", || {
-            vec![cmd::restart("n2"), cmd::request("n2", Op::SetMode(Service::Works))]
-        })]),
-        hint(
-            Predicate::Given("restart"),
-            "US East is running.",
-            "It must pass its health checks before it can be the primary again.",
-        ),
-        hint(
-            Predicate::Note("hands-over"),
-            "A failback has begun.",
-            "The router rejects writes until the recovered region has caught up.",
-        )
-        .within_ms(FAILBACK_WAIT_MS),
-        hint(
-            Predicate::Note("failed-back"),
-            "The failback lost nothing.",
-            "A planned switch can wait for replication. A failover after a crash cannot.",
-        )
-        .within_ms(FAILBACK_WAIT_MS)
-        .leads_to("data-or-time"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Resilience",
+        summary: "When the primary region fails, a standby takes over. That costs some downtime, and the writes that were not replicated yet.",
+        topics: &[
+            "multi-region",
+            "disaster recovery",
+            "asynchronous replication",
+            "RPO",
+            "RTO",
+            "recovery point objective",
+            "recovery time objective",
+            "failback",
+            "active-passive",
+            "health check",
+            "grey failure",
+            "flapping",
+            "hysteresis",
+            "Route 53",
+            "gray failure",
+            "backup and restore",
+        ],
+        aliases: &["region-failover", "fail-over"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct(
             "A read falls back to a standby in time, and the primary changes only after several health checks in a row.",
@@ -107,17 +72,6 @@ static INFO: LabInfo = LabInfo {
         param(Config::LAG_MS),
         param(Config::AUTOMATIC),
     ],
-    opens_with: &[
-        ("call-every-ms", "100"),
-        ("check-every-ms", "300"),
-        ("successes", "3"),
-        ("lag-ms", "600"),
-        ("latency-ms", "95..105"),
-        ("distance-us", "0"),
-    ],
-    // The failover follows a crash within seconds of playback.
-    plain_settings: &[("check-every-ms", "250"), ("failures", "2")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("write", "Write", "A client sends a write, which only the primary accepts.").for_any_node(),
         op("read", "Read", "A client sends a read, which any region can answer.").for_any_node(),
@@ -126,28 +80,76 @@ static INFO: LabInfo = LabInfo {
         WORKS,
     ],
     metrics: FailoverMetrics::IDS,
-    speed: 0.15,
-    roles: Some(&Roles {
-        holder: "primary",
-        holds: "",
-        seeker: "next primary",
-        seeks: "next primary",
-        number: "epoch",
-        turning: "Failover",
-    }),
-    showcase: Showcase {
-        commands: || {
-            let settings = INFO.opens_with.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0));
-            settings.chain([cmd::crash("n2").at_ms(1_900)]).collect()
-        },
-        from_us: 1_600_000,
-        until_us: 3_300_000,
-        still_us: 3_250_000,
-        speed: 0.25,
+    guide: GuideInfo {
+        prompt: (
+            "What if the primary region goes down?",
+            "A standby takes over, without the red writes: they are not replicated yet.",
+        ),
+        actions: &[
+            action("Crash US East", || vec![cmd::crash("n2")])
+                .then_watch("US East is down. Watch the health checks fail."),
+            action("Make it fail", || vec![cmd::request("n2", Op::SetMode(Service::Fails))])
+                .then_watch("US East now returns errors. Watch the health checks fail."),
+        ],
+        hints: &[
+            hint(
+                Predicate::Note("failed-over"),
+                "A standby took over, with the writes it had.",
+                "Any write that never reached it is lost. Can the primary move back without a loss?",
+            )
+            .with_actions(&[action("Repair US East", || {
+                vec![cmd::restart("n2"), cmd::request("n2", Op::SetMode(Service::Works))]
+            })]),
+            hint(
+                Predicate::Given("restart"),
+                "US East is running.",
+                "It must pass its health checks before it can be the primary again.",
+            ),
+            hint(
+                Predicate::Note("hands-over"),
+                "A failback has begun.",
+                "The router rejects writes until the recovered region has caught up.",
+            )
+            .within_ms(FAILBACK_WAIT_MS),
+            hint(
+                Predicate::Note("failed-back"),
+                "The failback lost nothing.",
+                "A planned switch can wait for replication. A failover after a crash cannot.",
+            )
+            .within_ms(FAILBACK_WAIT_MS)
+            .leads_to("data-or-time"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&STORES), LensKind::Pane(&CALLS)],
-    opening_lenses: &[LensKind::Pane(&STORES), LensKind::Pane(&CALLS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        // The failover follows a crash within seconds of playback.
+        settings: &[
+            ("call-every-ms", "100"),
+            ("check-every-ms", "250"),
+            ("successes", "3"),
+            ("lag-ms", "600"),
+            ("latency-ms", "95..105"),
+            ("distance-us", "0"),
+            ("failures", "2"),
+        ],
+        speed: 0.15,
+        lenses: &[LensKind::Pane(&STORES), LensKind::Pane(&CALLS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&STORES), LensKind::Pane(&CALLS)],
+        roles: Some(&Roles {
+            holder: "primary",
+            holds: "",
+            seeker: "next primary",
+            seeks: "next primary",
+            number: "epoch",
+            turning: "Failover",
+        }),
+        ..Capabilities::DEFAULT
+    },
 };
 
 /// The lab opens at this time plus the replication lag, after the first writes have been replicated.
@@ -237,7 +239,7 @@ impl Lab for FailoverLab {
         }
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         OPENING_US + world.config().lag_us
     }
 

@@ -3,6 +3,15 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[
+        ("call-every-ms", "100"),
+        ("check-every-ms", "300"),
+        ("successes", "3"),
+        ("lag-ms", "600"),
+        ("latency-ms", "95..105"),
+        ("distance-us", "0"),
+    ],
+    speed: 0.15,
     infrastructure: &["n1"],
     aliases: &[("n1", "dns|lb|balancer|proxy")],
     traffic: &["automatic"],

@@ -25,15 +25,6 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 const INTERVAL_MS: u64 = 400;
 const CAPACITY: u64 = 5;
 
-const OPENING: &[(&str, &str)] = &[
-    ("clients", "1"),
-    ("call-every-ms", "400"),
-    ("capacity", "5"),
-    ("budget", "off"),
-    ("base-ms", "10"),
-    ("latency-ms", "28..32"),
-];
-
 /// The wait before the first retry, without and with backoff.
 const INSTANT_MS: u64 = 1;
 const BACKOFF_MS: u64 = 100;
@@ -59,58 +50,38 @@ fn try_policy(base_ms: u64, jitter: Jitter) -> Vec<cmd::LabCommand> {
         cmd::set(Config::INNER_RETRIES, false),
         cmd::set(Config::CALL_EVERY_MS, 0),
         cmd::set(Config::CAPACITY, 0),
-        cmd::set(Config::TIMELINE, true),
+        cmd::set(SHOW_TIMELINE, true),
     ]);
     commands
 }
+
+/// Replaces the tree of calls with a timeline.
+pub(super) const SHOW_TIMELINE: ParamInfo = live(display_option("timeline", "Draw the attempts over time", false));
 
 static INFO: LabInfo = LabInfo {
     id: "retry-backoff",
     revision: 3,
     title: "Retries and backoff",
-    aliases: &["retry", "backoff", "exponential-backoff"],
-    family: "Resilience",
-    summary: "Retries multiply load and can prolong an outage. Tame them with jitter, budgets and load shedding.",
-    topics: &[
-        "exponential backoff",
-        "jitter",
-        "retry storm",
-        "retry budget",
-        "retry amplification",
-        "metastable failure",
-        "load shedding",
-        "idempotent",
-        "optimistic locking",
-        "Polly",
-        "resilience4j",
-        "thundering herd",
-    ],
-    prompt: ("When should a failed call be retried?", "Many faults are brief, so a client tries again. But how soon?"),
-    actions: &[action("Fail for 1 second", || try_policy(INSTANT_MS, Jitter::None))
-        .then_watch("Five requests get five tries each.")],
-    hints: &[
-        hint(
-            Predicate::Note("failed"),
-            "Instant retries all failed.",
-            "They hit the database while it was still down. Wait longer before each try.",
-        )
-        .with_actions(&[action("Add backoff", || try_policy(BACKOFF_MS, Jitter::None))
-            .then_watch("The same outage, but each wait doubles.")]),
-        hint(
-            Predicate::Note("succeeded"),
-            "Backoff outlasted the outage.",
-            "But the retries line up, and hit the database in waves. Make the waits random.",
-        )
-        .with_actions(&[action("Add jitter", || try_policy(BACKOFF_MS, Jitter::Equal))
-            .then_watch("The same outage, with partly random waits.")]),
-        hint(
-            Predicate::Note("succeeded"),
-            "The retries no longer arrive together.",
-            "This is exponential backoff with jitter: double each wait, and randomize it.",
-        )
-        .leads_to("twenty-seven-calls"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Resilience",
+        summary: "Retries multiply load and can prolong an outage. Tame them with jitter, budgets and load shedding.",
+        topics: &[
+            "exponential backoff",
+            "jitter",
+            "retry storm",
+            "retry budget",
+            "retry amplification",
+            "metastable failure",
+            "load shedding",
+            "idempotent",
+            "optimistic locking",
+            "Polly",
+            "resilience4j",
+            "thundering herd",
+        ],
+        aliases: &["retry", "backoff", "exponential-backoff"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Capped exponential backoff with jitter, limited by attempts, a deadline and a retry budget."),
         VariantInfo {
@@ -158,19 +129,8 @@ static INFO: LabInfo = LabInfo {
         LATENCY.by_default_range(3, 17),
         DISTANCE,
         param(Config::INNER_RETRIES),
-        param(Config::TIMELINE),
+        SHOW_TIMELINE,
     ],
-    opens_with: OPENING,
-    plain_settings: &[
-        ("layers", "1"),
-        ("timeline", "on"),
-        ("base-ms", "1"),
-        ("jitter", "none"),
-        ("capacity", "0"),
-        ("budget", "on"),
-        ("budget-reserve", "1000"),
-    ],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("call", "Request", "A client sends a request that is safe to repeat.").for_any_node(),
         op("pay", "Pay", "A client makes a payment, which must not be made twice.").for_any_node(),
@@ -182,20 +142,69 @@ static INFO: LabInfo = LabInfo {
             .sent_to(&["n1"]),
     ],
     metrics: RetryMetrics::IDS,
-    speed: 0.4,
-    showcase: Showcase {
-        commands: || {
-            let opening = OPENING.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0));
-            opening.chain([cmd::request("n1", Op::SetMode(Service::Fails)).at_ms(1_100)]).collect()
-        },
-        from_us: 1_000_000,
-        until_us: 4_200_000,
-        still_us: 3_900_000,
-        speed: 0.4,
+    guide: GuideInfo {
+        prompt: (
+            "When should a failed call be retried?",
+            "Many faults are brief, so a client tries again. But how soon?",
+        ),
+        actions: &[action("Fail for 1 second", || try_policy(INSTANT_MS, Jitter::None))
+            .then_watch("Five requests get five tries each.")],
+        hints: &[
+            hint(
+                Predicate::Note("failed"),
+                "Instant retries all failed.",
+                "They hit the database while it was still down. Wait longer before each try.",
+            )
+            .with_actions(&[action("Add backoff", || try_policy(BACKOFF_MS, Jitter::None))
+                .then_watch("The same outage, but each wait doubles.")]),
+            hint(
+                Predicate::Note("succeeded"),
+                "Backoff outlasted the outage.",
+                "But the retries line up, and hit the database in waves. Make the waits random.",
+            )
+            .with_actions(&[action("Add jitter", || try_policy(BACKOFF_MS, Jitter::Equal))
+                .then_watch("The same outage, with partly random waits.")]),
+            hint(
+                Predicate::Note("succeeded"),
+                "The retries no longer arrive together.",
+                "This is exponential backoff with jitter: double each wait, and randomize it.",
+            )
+            .leads_to("twenty-seven-calls"),
+        ],
+        purposes: PURPOSES,
+        holds_back: &[
+            ("layers", "3"),
+            ("timeline", "off"),
+            ("base-ms", "10"),
+            ("jitter", "full"),
+            ("capacity", "5"),
+            ("budget", "off"),
+            ("budget-reserve", "10"),
+        ],
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&LOAD), LensKind::Pane(&CALLS)],
-    opening_lenses: &[LensKind::Pane(&LOAD), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[
+            ("clients", "1"),
+            ("call-every-ms", "400"),
+            ("capacity", "0"),
+            ("budget", "on"),
+            ("base-ms", "1"),
+            ("latency-ms", "28..32"),
+            ("layers", "1"),
+            ("timeline", "on"),
+            ("jitter", "none"),
+            ("budget-reserve", "1000"),
+        ],
+        speed: 0.4,
+        lenses: &[LensKind::Pane(&LOAD), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&LOAD), LensKind::Pane(&CALLS)],
+        ..Capabilities::DEFAULT
+    },
 };
 
 /// How long a sweep injects faults.
@@ -302,7 +311,7 @@ impl Lab for RetryLab {
         }
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 

@@ -94,9 +94,6 @@ struct Config {
     /// If it is off, the gateway and the backend pass each failure on, and only clients retry.
     #[param(title = "Inner layers retry too", default = true, live)]
     inner_retries: bool,
-    /// It changes only the picture.
-    #[param(title = "Draw the attempts over time", default = false, live)]
-    timeline: bool,
     bugs: Bugs,
 }
 

@@ -117,7 +117,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
     )
     .by_value(&[(Is(0), "Clients now start a request only when you ask. Open ones are still retried.")]),
     setting(
-        Config::TIMELINE.key,
+        super::lab::SHOW_TIMELINE.key,
         "The timeline shows each attempt of the latest requests, and the waits between them.",
         "The timeline changes only the picture.",
     )

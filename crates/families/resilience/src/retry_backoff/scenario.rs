@@ -3,10 +3,22 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[
+        ("clients", "1"),
+        ("call-every-ms", "400"),
+        ("capacity", "5"),
+        ("budget", "off"),
+        ("base-ms", "400"),
+        ("latency-ms", "28..32"),
+        ("layers", "1"),
+        ("tries", "6"),
+        ("cap-ms", "4000"),
+        ("deadline-ms", "20000"),
+    ],
+    speed: 0.4,
     size: "layers",
     traffic: &["call-every-ms"],
     needs_load: true,
-    settings: &[("layers", "1"), ("tries", "6"), ("base-ms", "400"), ("cap-ms", "4000"), ("deadline-ms", "20000")],
     setting_words: &[("attempts|max-attempts", "tries"), ("backoff", "base-ms")],
     phrases: &[
         Phrase::new("call|send|request|make", "call").midpoint("retry"),

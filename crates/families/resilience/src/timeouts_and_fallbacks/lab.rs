@@ -28,78 +28,27 @@ const RETRY_STORM: &str = "retry-storm";
 static INFO: LabInfo = LabInfo {
     id: "timeouts-and-fallbacks",
     title: "Timeouts and fallbacks",
-    aliases: &["timeout", "timeouts", "fallback", "fallbacks", "deadline"],
-    alias_settings: &[
-        ("fallback", &[("fallback", "on")]),
-        ("fallbacks", &[("fallback", "on")]),
-        ("deadline", &[("deadline", "on")]),
-    ],
-    family: "Resilience",
-    summary: "One slow service can exhaust a thread pool. Deadlines, bulkheads and fallbacks keep the site up.",
-    topics: &[
-        "deadline propagation",
-        "thread exhaustion",
-        "thread pool",
-        "cascading failure",
-        "metastable failure",
-        "retry storm",
-        "graceful degradation",
-        "gRPC",
-        "cancellation",
-    ],
-    prompt: ("What if one service gets slow?", "A timeout ends the wait for it. A fallback fills the gap."),
-    actions: &[action("Slow down Reviews", || {
-        vec![
-            cmd::request("n4", Op::SetMode(SLOW_REVIEWS)),
-            cmd::set(Config::DEADLINE, true),
-            cmd::set(Config::FALLBACK, true),
-        ]
-    })
-    .then_watch("Each page holds a thread while it waits for Reviews. Watch the waits time out.")],
-    hints: &[
-        hint(
-            Predicate::Note("partial"),
-            "A timeout ends the wait. A fallback fills in.",
-            "At its deadline, a page goes out without reviews. What if it kept retrying instead?",
-        )
-        .with_actions(&[action("Keep retrying", || {
-            vec![cmd::set(Config::DEADLINE, false), cmd::set(Config::BUDGET, false)]
-        })
-        .then_watch("New pages have no deadline. Watch them use up the threads.")]),
-        hint(
-            Predicate::Note("no-thread"),
-            "That is thread pool exhaustion.",
-            "A bulkhead caps the threads that wait for one service. Other pages get the fallback.",
-        )
-        .with_actions(&[action("Add a bulkhead", || vec![cmd::set(Config::BULKHEAD, true)])
-            .then_watch("The pages that already wait still hold their threads. Watch what new shoppers get.")]),
-        hint(
-            Predicate::Note("partial"),
-            "A partial page beats an error.",
-            "Next, a deadline bounds each page’s wait, and a breaker stops calls that keep failing.",
-        )
-        .once(Predicate::figure_at_most(0, 50))
-        .with_actions(&[action("Turn both on", || {
-            vec![cmd::set(Config::DEADLINE, true), cmd::set(Config::BUDGET, true), cmd::set(Config::BREAKER, true)]
-        })
-        .then_watch("New calls to Reviews now fail at the deadline. Watch its breaker count the failures.")]),
-        hint(
-            Predicate::Note("open"),
-            "The circuit breaker has opened.",
-            "New pages skip the failing service. Every two seconds, the breaker probes it.",
-        )
-        .within_ms(6_000)
-        .with_actions(&[action("Repair Reviews", || vec![cmd::request("n4", Op::SetMode(Service::Works))])
-            .then_watch("Reviews must first work off its queue. Watch the breaker’s probes.")]),
-        hint(
-            Predicate::Note("closed"),
-            "The breaker closed by itself.",
-            "Its probes succeeded. Would more threads have done the job too?",
-        )
-        .within_ms(20_000)
-        .leads_to("more-threads-fall-later"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Resilience",
+        summary: "One slow service can exhaust a thread pool. Deadlines, bulkheads and fallbacks keep the site up.",
+        topics: &[
+            "deadline propagation",
+            "thread exhaustion",
+            "thread pool",
+            "cascading failure",
+            "metastable failure",
+            "retry storm",
+            "graceful degradation",
+            "gRPC",
+            "cancellation",
+        ],
+        aliases: &["timeout", "timeouts", "fallback", "fallbacks", "deadline"],
+        alias_settings: &[
+            ("fallback", &[("fallback", "on")]),
+            ("fallbacks", &[("fallback", "on")]),
+            ("deadline", &[("deadline", "on")]),
+        ],
+    },
     variants: &[
         correct("The server calls the services in parallel, and every wait ends with a timeout or a deadline."),
         bug(Bugs::NO_TIMEOUT).with(&[("bulkhead", Setting::number(0))]),
@@ -135,16 +84,6 @@ static INFO: LabInfo = LabInfo {
         LATENCY.by_default_range(20, 30),
         DISTANCE,
     ],
-    opens_with: &[
-        ("deadline", "off"),
-        ("bulkhead", "off"),
-        ("breaker", "off"),
-        ("fallback", "off"),
-        ("latency-ms", "160..170"),
-    ],
-    // The timeout is short enough to free each thread before the pool is full.
-    plain_settings: &[("timeout-ms", "800"), ("deadline", "on"), ("fallback", "on")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("page", "Request a page", "A shopper requests a page from the web server.").for_any_node(),
         SLOW,
@@ -152,22 +91,81 @@ static INFO: LabInfo = LabInfo {
         WORKS,
     ],
     metrics: PagesMetrics::IDS,
-    speed: 0.25,
-    showcase: Showcase {
-        commands: || {
-            let switches = [Config::DEADLINE, Config::BULKHEAD, Config::BREAKER, Config::FALLBACK];
-            let mut commands = Vec::from(switches.map(|switch| cmd::set(switch, false).at_ms(0)));
-            commands.push(cmd::set(LATENCY, 160..=170).at_ms(0));
-            commands.push(cmd::request("n4", Op::SetMode(SLOW_REVIEWS)).at_ms(1_000));
-            commands
-        },
-        from_us: 1_000_000,
-        until_us: 3_050_000,
-        still_us: 3_040_000,
-        speed: 0.3,
+    guide: GuideInfo {
+        prompt: ("What if one service gets slow?", "A timeout ends the wait for it. A fallback fills the gap."),
+        actions: &[action("Slow down Reviews", || {
+            vec![
+                cmd::request("n4", Op::SetMode(SLOW_REVIEWS)),
+                cmd::set(Config::DEADLINE, true),
+                cmd::set(Config::FALLBACK, true),
+            ]
+        })
+        .then_watch("Each page holds a thread while it waits for Reviews. Watch the waits time out.")],
+        hints: &[
+            hint(
+                Predicate::Note("partial"),
+                "A timeout ends the wait. A fallback fills in.",
+                "At its deadline, a page goes out without reviews. What if it kept retrying instead?",
+            )
+            .with_actions(&[action("Keep retrying", || {
+                vec![cmd::set(Config::DEADLINE, false), cmd::set(Config::BUDGET, false)]
+            })
+            .then_watch("New pages have no deadline. Watch them use up the threads.")]),
+            hint(
+                Predicate::Note("no-thread"),
+                "That is thread pool exhaustion.",
+                "A bulkhead caps the threads that wait for one service. Other pages get the fallback.",
+            )
+            .with_actions(&[action("Add a bulkhead", || vec![cmd::set(Config::BULKHEAD, true)])
+                .then_watch("The pages that already wait still hold their threads. Watch what new shoppers get.")]),
+            hint(
+                Predicate::Note("partial"),
+                "A partial page beats an error.",
+                "Next, a deadline bounds each page’s wait, and a breaker stops calls that keep failing.",
+            )
+            .once(Predicate::figure_at_most(0, 50))
+            .with_actions(&[action("Turn both on", || {
+                vec![cmd::set(Config::DEADLINE, true), cmd::set(Config::BUDGET, true), cmd::set(Config::BREAKER, true)]
+            })
+            .then_watch("New calls to Reviews now fail at the deadline. Watch its breaker count the failures.")]),
+            hint(
+                Predicate::Note("open"),
+                "The circuit breaker has opened.",
+                "New pages skip the failing service. Every two seconds, the breaker probes it.",
+            )
+            .within_ms(6_000)
+            .with_actions(&[action("Repair Reviews", || vec![cmd::request("n4", Op::SetMode(Service::Works))])
+                .then_watch("Reviews must first work off its queue. Watch the breaker’s probes.")]),
+            hint(
+                Predicate::Note("closed"),
+                "The breaker closed by itself.",
+                "Its probes succeeded. Would more threads have done the job too?",
+            )
+            .within_ms(20_000)
+            .leads_to("more-threads-fall-later"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&TRACE), LensKind::Pane(&THREADS)],
-    opening_lenses: &[LensKind::Pane(&TRACE), LensKind::Pane(&THREADS), LensKind::Checks],
+    opening: OpeningInfo {
+        // The timeout is short enough to free each thread before the pool is full.
+        settings: &[
+            ("deadline", "on"),
+            ("bulkhead", "off"),
+            ("breaker", "off"),
+            ("fallback", "on"),
+            ("latency-ms", "160..170"),
+            ("timeout-ms", "800"),
+        ],
+        speed: 0.25,
+        lenses: &[LensKind::Pane(&TRACE), LensKind::Pane(&THREADS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&TRACE), LensKind::Pane(&THREADS)],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -249,7 +247,7 @@ impl Lab for PagesLab {
         }
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 

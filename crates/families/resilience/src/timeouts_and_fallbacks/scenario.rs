@@ -3,6 +3,14 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[
+        ("deadline", "off"),
+        ("bulkhead", "off"),
+        ("breaker", "off"),
+        ("fallback", "off"),
+        ("latency-ms", "160..170"),
+    ],
+    speed: 0.25,
     infrastructure: &["n1"],
     named_first: "n1",
     traffic: &["page-every-ms"],

@@ -22,50 +22,26 @@ static INFO: LabInfo = LabInfo {
     id: "distributed-files",
     revision: 2,
     title: "Distributed file system",
-    aliases: &["hdfs", "gfs"],
-    family: "Storage",
-    summary: "Cut files into chunks, replicate them across racks, and repair what a failure takes.",
-    topics: &[
-        "HDFS",
-        "Hadoop",
-        "GFS",
-        "Ceph",
-        "name node",
-        "data node",
-        "block report",
-        "rack awareness",
-        "replica placement",
-        "re-replication",
-        "copysets",
-        "durability",
-    ],
-    prompt: (
-        "What happens when a data node dies?",
-        "The data nodes store a file as numbered chunks. Pick one to see its replicas.",
-    ),
-    actions: &[action("Crash d2", || vec![cmd::crash("d2")])],
-    hints: &[
-        hint(
-            Predicate::Note("ordered"),
-            "The heartbeats stopped.",
-            "The survivors copy the missing chunks to each other. New copies are green.",
-        ),
-        hint(
-            Predicate::Note("repaired"),
-            "The cluster has repaired itself.",
-            "The green chunks are copies from the survivors. What if a whole rack loses power?",
-        )
-        .with_actions(&[action("Crash rack 2", || ["d4", "d5", "d6"].map(cmd::crash).into())]),
-        hint(
-            Predicate::Note("declared-dead"),
-            "Machines in a rack fail together.",
-            "That is why rack-aware placement keeps every chunk on two racks, new chunks too.",
-        )
-        .with_actions(&[action("Write a file", || vec![cmd::request("c1", Op::Write(2_048))])])
-        .leads_to("replica-placement"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(action("Write a file", || vec![cmd::request("c1", Op::Write(2_048))])),
+    listing: ListingInfo {
+        family: "Storage",
+        summary: "Cut files into chunks, replicate them across racks, and repair what a failure takes.",
+        topics: &[
+            "HDFS",
+            "Hadoop",
+            "GFS",
+            "Ceph",
+            "name node",
+            "data node",
+            "block report",
+            "rack awareness",
+            "replica placement",
+            "re-replication",
+            "copysets",
+            "durability",
+        ],
+        aliases: &["hdfs", "gfs"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("A write is acknowledged once all replicas are on disk, on two racks, in chunks that are full."),
         bug(Bugs::ACKS_AFTER_ONE),
@@ -85,8 +61,6 @@ static INFO: LabInfo = LabInfo {
         LATENCY,
         DISK_SYNC,
     ],
-    opens_with: &[("write-every-ms", "0"), ("latency-ms", "180..200"), ("copy-ms", "400")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("write", "Write", "The client writes a new file, and reads its last byte back.")
             .with(&[ops::number("Bytes", 2_048, (1, 10_240_000))])
@@ -100,25 +74,44 @@ static INFO: LabInfo = LabInfo {
             .sent_to(&["n1", "n2"]),
     ],
     metrics: FileMetrics::IDS,
-    speed: 0.5,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::WRITE_EVERY_MS, 0_u64).at_ms(0),
-                cmd::set(Config::FILE_BYTES, 13_312_u64).at_ms(0),
-                cmd::set(Config::COPY_MS, 400_u64).at_ms(0),
-                cmd::set(LATENCY, 180..=200).at_ms(0),
-                cmd::crash("d2").at_ms(2_000),
-            ]
-        },
-        from_us: 1_700_000,
-        until_us: 3_600_000,
-        still_us: 3_590_000,
-        speed: 0.4,
+    guide: GuideInfo {
+        prompt: (
+            "What happens when a data node dies?",
+            "The data nodes store a file as numbered chunks. Pick one to see its replicas.",
+        ),
+        actions: &[action("Crash d2", || vec![cmd::crash("d2")])],
+        hints: &[
+            hint(
+                Predicate::Note("ordered"),
+                "The heartbeats stopped.",
+                "The survivors copy the missing chunks to each other. New copies are green.",
+            ),
+            hint(
+                Predicate::Note("repaired"),
+                "The cluster has repaired itself.",
+                "The green chunks are copies from the survivors. What if a whole rack loses power?",
+            )
+            .with_actions(&[action("Crash rack 2", || ["d4", "d5", "d6"].map(cmd::crash).into())]),
+            hint(
+                Predicate::Note("declared-dead"),
+                "Machines in a rack fail together.",
+                "That is why rack-aware placement keeps every chunk on two racks, new chunks too.",
+            )
+            .with_actions(&[action("Write a file", || vec![cmd::request("c1", Op::Write(2_048))])])
+            .leads_to("replica-placement"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(action("Write a file", || vec![cmd::request("c1", Op::Write(2_048))])),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&CHUNKS)],
-    opening_lenses: &[LensKind::Pane(&CHUNKS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[("write-every-ms", "0"), ("latency-ms", "180..200"), ("copy-ms", "400")],
+        speed: 0.5,
+        lenses: &[LensKind::Pane(&CHUNKS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&CHUNKS)], ..Capabilities::DEFAULT },
 };
 
 /// A sweep injects faults for `CHAOS_US`, and then runs for `CALM_US` without new ones.
@@ -195,7 +188,7 @@ impl Lab for FilesLab {
         }
     }
 
-    fn opening_us(_: &World<Node>) -> u64 {
+    fn opening_us(_: LabContext<'_, Self>) -> u64 {
         // The stored file is loaded, and the client is reading it.
         700_000
     }

@@ -12,7 +12,7 @@ use super::purposes::PURPOSES;
 use super::scene::LsmScene;
 use super::store::Task;
 use super::workload::{FILL_MAX, START_US, key_name};
-use super::{Bugs, Config, Key, Msg, Op, Reply, Run, STORE, Store, Strategy, words};
+use super::{Bugs, Config, Key, Msg, Op, Reply, Run, STORE, Store, words};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<LsmLab>(&INFO);
@@ -30,60 +30,26 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 pub(super) static INFO: LabInfo = LabInfo {
     id: "lsm-tree",
     title: "LSM tree",
-    aliases: &["lsm"],
-    family: "Storage",
-    summary: "Buffer writes in memory, flush them as sorted files, and merge those files to keep reads fast.",
-    topics: &[
-        "log-structured merge tree",
-        "SSTable",
-        "memtable",
-        "Bloom filter",
-        "compaction",
-        "write-ahead log",
-        "WAL",
-        "tombstone",
-        "write amplification",
-        "RocksDB",
-        "LevelDB",
-        "Cassandra",
-    ],
-    prompt: (
-        "Which file has the key?",
-        "Each row is a run of sorted files. A read tries the newest first. How many must it open?",
-    ),
-    actions: &[action("Get mango", || vec![get_mango()])],
-    hints: &[
-        hint(
-            Predicate::Note("read"),
-            "A read stops at the newest entry.",
-            "With Bloom filters on, it skips files. But files never change, so how is a key deleted?",
-        )
-        .with_actions(&[action("Delete mango", || vec![cmd::request("n1", Op::Delete("mango".into())), get_mango()])]),
-        hint(
-            Predicate::Note("read"),
-            "A delete writes a tombstone.",
-            "Like every write, it goes to the memtable first. What if the machine loses power?",
-        )
-        .with_actions(&[action("Crash", || vec![cmd::crash("n1")])]),
-        hint(Predicate::Given("crash"), "The memtable is gone.", "Only the write-ahead log and the files are left.")
-            .with_actions(&[action("Restart", || vec![cmd::restart("n1")])]),
-        hint(
-            Predicate::Note("recovered"),
-            "The log restored the memtable.",
-            "No acknowledged write was lost. What happens when the memtable fills up?",
-        )
-        .with_actions(&[action("Put 20 keys", || vec![cmd::request("n1", Op::Fill(20))])
-            .then_watch("Each full memtable is flushed to level 1 as a new run. Watch the levels.")]),
-        hint(
-            Predicate::Given("fill"),
-            "A full level merges into the next, larger one.",
-            "This is compaction. It writes each key to disk again, which is write amplification.",
-        )
-        .once(Predicate::Finding { id: "write-compacted", about: None })
-        .leads_to("inside-an-lsm-tree"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(action("Get mango", || vec![get_mango()])),
+    listing: ListingInfo {
+        family: "Storage",
+        summary: "Buffer writes in memory, flush them as sorted files, and merge those files to keep reads fast.",
+        topics: &[
+            "log-structured merge tree",
+            "SSTable",
+            "memtable",
+            "Bloom filter",
+            "compaction",
+            "write-ahead log",
+            "WAL",
+            "tombstone",
+            "write amplification",
+            "RocksDB",
+            "LevelDB",
+            "Cassandra",
+        ],
+        aliases: &["lsm"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct(
             "A write is synced to the log before it is acknowledged, and a merge commits by replacing the manifest.",
@@ -108,12 +74,6 @@ pub(super) static INFO: LabInfo = LabInfo {
         param(Config::SCAN_STEP_MS),
         DISK_SYNC,
     ],
-    opens_with: &[("compaction", "tiered"), ("disk-sync-ms", "2..2"), ("write-every-ms", "0")],
-    scenario: ScenarioInfo {
-        traffic: &["write-every-ms"],
-        store: Some(lab::info::scenario::Store::new("put", "get", &[])),
-        ..ScenarioInfo::DEFAULT
-    },
     ops: &[
         op("get", "Get", "Reads a key.").with(&[KEY]),
         op("put", "Put", "Writes a value.").with(&[KEY, ops::number("Value", 7, (0, 999_999))]),
@@ -134,16 +94,66 @@ pub(super) static INFO: LabInfo = LabInfo {
         op("compact", "Compact", "Merges everything into one run, without tombstones or old values."),
     ],
     metrics: LsmMetrics::IDS,
-    speed: 0.02,
-    showcase: Showcase {
-        commands: || vec![cmd::set(Config::COMPACTION, Strategy::Tiered).at_ms(0), get_mango().at_ms(595)],
-        from_us: 585_000,
-        until_us: 665_000,
-        still_us: 660_000,
-        speed: 0.02,
+    guide: GuideInfo {
+        prompt: (
+            "Which file has the key?",
+            "Each row is a run of sorted files. A read tries the newest first. How many must it open?",
+        ),
+        actions: &[action("Get mango", || vec![get_mango()])],
+        hints: &[
+            hint(
+                Predicate::Note("read"),
+                "A read stops at the newest entry.",
+                "With Bloom filters on, it skips files. But files never change, so how is a key deleted?",
+            )
+            .with_actions(&[action("Delete mango", || {
+                vec![cmd::request("n1", Op::Delete("mango".into())), get_mango()]
+            })]),
+            hint(
+                Predicate::Note("read"),
+                "A delete writes a tombstone.",
+                "Like every write, it goes to the memtable first. What if the machine loses power?",
+            )
+            .with_actions(&[action("Crash", || vec![cmd::crash("n1")])]),
+            hint(
+                Predicate::Given("crash"),
+                "The memtable is gone.",
+                "Only the write-ahead log and the files are left.",
+            )
+            .with_actions(&[action("Restart", || vec![cmd::restart("n1")])]),
+            hint(
+                Predicate::Note("recovered"),
+                "The log restored the memtable.",
+                "No acknowledged write was lost. What happens when the memtable fills up?",
+            )
+            .with_actions(&[action("Put 20 keys", || vec![cmd::request("n1", Op::Fill(20))])
+                .then_watch("Each full memtable is flushed to level 1 as a new run. Watch the levels.")]),
+            hint(
+                Predicate::Given("fill"),
+                "A full level merges into the next, larger one.",
+                "This is compaction. It writes each key to disk again, which is write amplification.",
+            )
+            .once(Predicate::Finding { id: "write-compacted", about: None })
+            .leads_to("inside-an-lsm-tree"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(action("Get mango", || vec![get_mango()])),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&RUNS)],
-    opening_lenses: &[LensKind::Pane(&RUNS), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[("compaction", "tiered"), ("disk-sync-ms", "2..2"), ("write-every-ms", "0")],
+        speed: 0.02,
+        lenses: &[LensKind::Pane(&RUNS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("compaction", "tiered"), ("disk-sync-ms", "2..2"), ("write-every-ms", "0")],
+        speed: 0.02,
+        traffic: &["write-every-ms"],
+        store: Some(lab::info::scenario::Store::new("put", "get", &[])),
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&RUNS)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 
@@ -258,7 +268,7 @@ impl Lab for LsmLab {
         }
     }
 
-    fn opening_us(_: &World<Store>) -> u64 {
+    fn opening_us(_: LabContext<'_, Self>) -> u64 {
         START_US - 10_000
     }
 

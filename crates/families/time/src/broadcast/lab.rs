@@ -22,43 +22,22 @@ const NODES: ParamInfo = param(Config::NODES);
 pub(super) static INFO: LabInfo = LabInfo {
     id: "broadcast",
     title: "Broadcast orders",
-    aliases: &["multicast", "reliable-broadcast"],
-    alias_settings: &[("reliable-broadcast", &[("reliable", "on")])],
-    summary: "An answer overtakes its question in a group chat. FIFO, causal and total order decide what to hold back.",
-    topics: &[
-        "FIFO broadcast",
-        "causal broadcast",
-        "total order broadcast",
-        "atomic broadcast",
-        "eager reliable broadcast",
-        "best effort",
-        "hold-back queue",
-        "out-of-order messages",
-    ],
-    prompt: ("Does everybody read the same chat?", "Drag an arrowhead to delay it."),
-    actions: &[action("Slow one link, ask again", || {
-        vec![slow_link(), cmd::request("n1", Op::Broadcast("Where?".into()))]
-    })],
-    prompt_allows: &["broadcast", "message"],
-    hints: &[
-        hint(
-            Predicate::Note("answer-first"),
-            "{who} read the answer before the question.",
-            "Each post was shown as soon as it arrived.",
-        )
-        .allowing(&["broadcast", "message"])
-        .with_actions(&[action("Use causal order", || vec![cmd::set(Config::ORDER, Order::Causal), slow_link()])
-            .then_watch("The same link is slow again. Watch what Carol does with the next answer.")]),
-        hint(
-            Predicate::Note("released"),
-            "{who} held the answer back.",
-            "Causal order delivers a post only after everything that its author had read.",
-        )
-        .allowing(&["broadcast", "message"])
-        .leads_to("broadcast-explained"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Time and order",
+        summary: "An answer overtakes its question in a group chat. FIFO, causal and total order decide what to hold back.",
+        topics: &[
+            "FIFO broadcast",
+            "causal broadcast",
+            "total order broadcast",
+            "atomic broadcast",
+            "eager reliable broadcast",
+            "best effort",
+            "hold-back queue",
+            "out-of-order messages",
+        ],
+        aliases: &["multicast", "reliable-broadcast"],
+        alias_settings: &[("reliable-broadcast", &[("reliable", "on")])],
+    },
     variants: &[
         correct("A member delivers each post once, and holds it back until the chosen order allows it."),
         bug(Bugs::IGNORES_DEPENDENCIES),
@@ -75,30 +54,56 @@ pub(super) static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::EXAMPLE),
     ],
-    opens_with: &[("order", "none"), ("example", "on"), ("post-every-ms", "0"), ("latency-ms", "40")],
+    ops: &[op("broadcast", "Broadcast", "Posts to the group. The next member answers a question.")
+        .with(&[text("Text", "Hello", 14)])],
+    metrics: BroadcastMetrics::IDS,
+    guide: GuideInfo {
+        prompt: ("Does everybody read the same chat?", "Drag an arrowhead to delay it."),
+        actions: &[action("Slow one link, ask again", || {
+            vec![slow_link(), cmd::request("n1", Op::Broadcast("Where?".into()))]
+        })],
+        hints: &[
+            hint(
+                Predicate::Note("answer-first"),
+                "{who} read the answer before the question.",
+                "Each post was shown as soon as it arrived.",
+            )
+            .allowing(&["broadcast", "message"])
+            .with_actions(&[action("Use causal order", || vec![cmd::set(Config::ORDER, Order::Causal), slow_link()])
+                .then_watch("The same link is slow again. Watch what Carol does with the next answer.")]),
+            hint(
+                Predicate::Note("released"),
+                "{who} held the answer back.",
+                "Causal order delivers a post only after everything that its author had read.",
+            )
+            .allowing(&["broadcast", "message"])
+            .leads_to("broadcast-explained"),
+        ],
+        prompt_allows: &["broadcast", "message"],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
+    },
+    opening: OpeningInfo {
+        settings: &[("order", "none"), ("example", "on"), ("post-every-ms", "0"), ("latency-ms", "40")],
+        speed: 0.05,
+        picture: Picture::SpaceTime,
+        lenses: &[LensKind::Pane(&CHATS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
     scenario: ScenarioInfo {
+        settings: &[("order", "none"), ("example", "off"), ("post-every-ms", "0"), ("latency-ms", "40")],
+        speed: 0.05,
         traffic: &["post-every-ms"],
-        settings: &[("example", "off")],
         phrases: &[Phrase::new("post|say|ask", "broadcast")],
         holding_verbs: "delivers|delivered",
         ..ScenarioInfo::DEFAULT
     },
-    ops: &[op("broadcast", "Broadcast", "Posts to the group. The next member answers a question.")
-        .with(&[text("Text", "Hello", 14)])],
-    background_work: Some((VALIDITY, "A post does not reach everybody")),
-    speed: 0.05,
-    showcase: Showcase {
-        commands: Vec::new,
-        from_us: 10_000,
-        until_us: EXAMPLE_END_US,
-        still_us: EXAMPLE_END_US,
-        speed: 0.05,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&CHATS)],
+        background_work: Some((VALIDITY, "A post does not reach everybody")),
+        ..Capabilities::DEFAULT
     },
-    family: "Time and order",
-    metrics: BroadcastMetrics::IDS,
-    picture: Picture::SpaceTime,
-    lenses: lab::lenses![LensKind::Pane(&CHATS)],
-    opening_lenses: &[LensKind::Pane(&CHATS), LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -159,7 +164,7 @@ impl Lab for BroadcastLab {
         }
     }
 
-    fn opening_us(world: &World<Member>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         if world.config().example { EXAMPLE_END_US } else { 0 }
     }
 

@@ -7,7 +7,7 @@ use lab::prelude::*;
 
 use super::Ret;
 use super::purposes::{PURPOSES, WORKLOAD};
-use crate::clocks::{Bugs, ClocksMetrics, ClocksOracle, Config, Msg, Op, Process, chat};
+use crate::clocks::{Bugs, ClocksMetrics, ClocksOracle, Config, Msg, Op, Process};
 use crate::common::{ALL_CLOCKS, People};
 use crate::stamp::{WALL_AT_START_US, since_start_us};
 use scene::ClocksScene;
@@ -30,41 +30,23 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 /// The lab's description, settings and guide.
 pub(super) static INFO: LabInfo = LabInfo {
     id: "clocks",
+    revision: 3,
     title: "Logical clocks",
-    aliases: &["logical-clocks", "lamport-clocks", "hybrid-logical-clocks"],
-    alias_settings: &[("hybrid-logical-clocks", &[("all-clocks", "on")])],
-    family: "Time and order",
-    summary: "Clock skew can put an answer before its question. See what Lamport, vector and hybrid logical clocks do instead.",
-    topics: &["causality", "happened before", "Lamport timestamp", "HLC", "CockroachDB", "clock skew", "wall clock"],
-    prompt: (
-        "Can you sort a chat by its timestamps?",
-        "Drag a clock to skew it, or drag between lines to send a message.",
-    ),
-    actions: &[action("Use Lamport clocks", || vec![cmd::request("n1", Op::Say(N2, "Coffee?".into()))])],
-    prompt_allows: &["clock", "say"],
-    hints: &[
-        hint(
-            Predicate::Given("say"),
-            "Lamport clocks put causes first.",
-            "They count events instead of reading the time, so a slow clock cannot fool them.",
-        )
-        .allowing(&["clock", "say"])
-        .with_actions(&[action("Let both talk at once", || {
-            vec![
-                cmd::request("n1", Op::Say(N2, "On my way".into())),
-                cmd::request("n2", Op::Say(NodeId(0), "I’m late".into())),
-            ]
-        })]),
-        hint(
-            Predicate::Given("say"),
-            "Could one have caused the other?",
-            "Only vector clocks can always tell. Click two dots to compare them.",
-        )
-        .allowing(&["clock", "say"])
-        .leads_to("the-answer-came-first"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Time and order",
+        summary: "Clock skew can put an answer before its question. See what Lamport, vector and hybrid logical clocks do instead.",
+        topics: &[
+            "causality",
+            "happened before",
+            "Lamport timestamp",
+            "HLC",
+            "CockroachDB",
+            "clock skew",
+            "wall clock",
+        ],
+        aliases: &["logical-clocks", "lamport-clocks", "hybrid-logical-clocks"],
+        alias_settings: &[("hybrid-logical-clocks", &[("all-clocks", "on")])],
+    },
     variants: &[
         correct("Every event ticks the clocks, a receive takes the maximum first, and vector clocks decide the order."),
         bug(Bugs::NO_TICK_ON_RECEIVE),
@@ -85,13 +67,6 @@ pub(super) static INFO: LabInfo = LabInfo {
         param(Config::SYNCHRONIZED),
         ALL_CLOCKS,
     ],
-    plain_settings: &[("all-clocks", "off")],
-    opens_with: &[("chat", "on"), ("act-every-ms", "0"), ("skew-ms", "0"), ("lag-ms", "90"), ("latency-ms", "40")],
-    scenario: ScenarioInfo {
-        traffic: &["act-every-ms"],
-        settings: &[("chat", "off"), ("lag-ms", "0")],
-        ..ScenarioInfo::DEFAULT
-    },
     ops: &[
         op("local", "Local event", "The process does some work without sending a message."),
         op("send", "Send a question", "The process asks another process, which answers.").with(&[node("To", "n2")]),
@@ -119,21 +94,64 @@ pub(super) static INFO: LabInfo = LabInfo {
         ]),
     ],
     metrics: ClocksMetrics::IDS,
-    speed: 0.05,
-    picture: Picture::SpaceTime,
-    showcase: Showcase {
-        commands: Vec::new,
-        from_us: chat::START_US,
-        until_us: OPENING_US,
-        still_us: OPENING_US,
-        speed: 0.05,
+    guide: GuideInfo {
+        prompt: (
+            "Can you sort a chat by its timestamps?",
+            "Drag a clock to skew it, or drag between lines to send a message.",
+        ),
+        actions: &[action("Use Lamport clocks", || vec![cmd::request("n1", Op::Say(N2, "Coffee?".into()))])],
+        hints: &[
+            hint(
+                Predicate::Given("say"),
+                "Lamport clocks put causes first.",
+                "They count events instead of reading the time, so a slow clock cannot fool them.",
+            )
+            .allowing(&["clock", "say"])
+            .with_actions(&[action("Let both talk at once", || {
+                vec![
+                    cmd::request("n1", Op::Say(N2, "On my way".into())),
+                    cmd::request("n2", Op::Say(NodeId(0), "I’m late".into())),
+                ]
+            })]),
+            hint(
+                Predicate::Given("say"),
+                "Could one have caused the other?",
+                "Only vector clocks can always tell. Click two dots to compare them.",
+            )
+            .allowing(&["clock", "say"])
+            .leads_to("the-answer-came-first"),
+        ],
+        prompt_allows: &["clock", "say"],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Comparison],
-    opening_lenses: &[LensKind::Comparison, LensKind::Checks],
-    revision: 3,
-    wall_at_start_us: WALL_AT_START_US,
-    forgets_on_restart: true,
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[
+            ("chat", "on"),
+            ("act-every-ms", "0"),
+            ("skew-ms", "0"),
+            ("lag-ms", "90"),
+            ("latency-ms", "40"),
+            ("all-clocks", "off"),
+        ],
+        speed: 0.05,
+        picture: Picture::SpaceTime,
+        lenses: &[LensKind::Comparison, LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("chat", "off"), ("act-every-ms", "0"), ("skew-ms", "0"), ("lag-ms", "0"), ("latency-ms", "40")],
+        speed: 0.05,
+        traffic: &["act-every-ms"],
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Comparison],
+        forgets_on_restart: true,
+        wall_at_start_us: WALL_AT_START_US,
+        ..Capabilities::DEFAULT
+    },
 };
 
 /// The time at which a run with a chat or background load opens, in µs. By then the wall clocks have misordered a
@@ -219,7 +237,7 @@ impl Lab for ClocksLab {
         })
     }
 
-    fn opening_us(world: &World<Process>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         if world.config().event_interval_us > 0 || world.config().chat { OPENING_US } else { 0 }
     }
 

@@ -6,7 +6,7 @@ use view::lens::sorting::CLOCKS;
 
 /// A display setting. While it is off, the stage lists only the clocks that the guide has introduced.
 /// It does not affect the run.
-pub const ALL_CLOCKS: ParamInfo = switch("all-clocks", "Show all clocks from the start", true);
+pub const ALL_CLOCKS: ParamInfo = display_option("all-clocks", "Show all clocks from the start", true);
 
 const NAMES: [&str; 8] = ["Alice", "Bob", "Carol", "Dave", "Erin", "Frank", "Grace", "Heidi"];
 

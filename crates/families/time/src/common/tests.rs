@@ -16,9 +16,11 @@ use crate::{clocks, vector_clocks};
 // float-ok: pixels
 const SIZES: [(f64, f64); 4] = [(972.0, 473.0), (1_058.0, 359.0), (390.0, 346.0), (390.0, 304.0)];
 
+/// Opens a lab with all of its clocks shown.
 fn opening(entry: &'static Entry, variant: &str) -> Session {
-    let mut session =
-        Run { variant: entry.info.variant(variant).unwrap(), ..Run::of_opening(entry).unwrap() }.open().unwrap();
+    let mut run = Run { variant: entry.info.variant(variant).unwrap(), ..Run::of_opening(entry).unwrap() };
+    run.set("all-clocks", "on").unwrap();
+    let mut session = run.open().unwrap();
     session.go_to_opening();
     session
 }
@@ -223,10 +225,10 @@ fn a_chat_converges_without_anti_entropy_until_a_message_is_lost() {
 
 #[test]
 fn the_thumbnail_shows_only_the_chat() {
-    assert_eq!(orders(&testkit::scene::still(&clocks::ENTRY)), orders(&chat()));
+    assert_eq!(orders(&testkit::scene::key_moment(&clocks::ENTRY)), orders(&chat()));
 }
 
-/// Opens a lab as a first-time visitor sees it, with its plain settings.
+/// Opens a lab as a first-time visitor sees it.
 fn plain(entry: &'static Entry) -> Session {
     let mut session = Run::of_opening(entry).unwrap().into_plain().unwrap().open().unwrap().with_display_names();
     session.go_to_opening();

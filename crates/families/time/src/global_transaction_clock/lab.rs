@@ -21,64 +21,25 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "global-transaction-clock",
     title: "Total order broadcast",
-    aliases: &["sequencer", "global-sequencer", "total-order-broadcast"],
-    family: "Time and order",
-    summary: "One sequencer numbers every transaction, so all replicas agree on the order. When it stops, they all stop.",
-    topics: &[
-        "global transaction clock",
-        "total order",
-        "atomic broadcast",
-        "sequence numbers",
-        "hold-back queue",
-        "log replay",
-        "single point of failure",
-        "timestamp oracle",
-        "FoundationDB",
-        "CORFU",
-        "Défago",
-    ],
-    prompt: (
-        "Make a replica miss a transaction.",
-        "The sequencer numbers every transaction, and each replica applies them in that order.",
-    ),
-    actions: &[action("Cut off Replica 3", || {
-        vec![cmd::cut("seq", "n3").one_way(), cmd::request("n3", Op::Deposit(100))]
-    })],
-    hints: &[
-        hint(
-            Predicate::Note("stalled"),
-            "Replica 3 is falling behind.",
-            "It cannot even apply its own deposit. Reconnect it: can it apply the next transaction?",
-        )
-        .with_actions(&[action("Reconnect it", || vec![cmd::heal_all(), cmd::request("n2", Op::Interest(10))])]),
-        hint(
-            Predicate::Note("held-back"),
-            "A gap blocks the log.",
-            "Later transactions wait in the hold-back queue until the missing ones are replayed.",
-        ),
-        hint(
-            Predicate::Note("caught-up"),
-            "The replay filled the gap.",
-            "The same order gives the same balance. Now try it without the sequencer.",
-        )
-        .with_actions(&[action("Crash the sequencer", || {
-            vec![cmd::crash("seq"), cmd::request("n1", Op::Deposit(100))]
-        })]),
-        hint(
-            Predicate::Note("stalled"),
-            "Every write has to wait.",
-            "The sequencer is a single point of failure, and more replicas do not help.",
-        )
-        .with_actions(&[action("Restart it", || vec![cmd::restart("seq")])]),
-        hint(
-            Predicate::Note("recovered"),
-            "The sequencer picks up where it left off.",
-            "Its log is on disk, so no number is used twice. The waiting writes are retried.",
-        )
-        .leads_to("take-a-number"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Time and order",
+        summary: "One sequencer numbers every transaction, so all replicas agree on the order. When it stops, they all stop.",
+        topics: &[
+            "global transaction clock",
+            "total order",
+            "atomic broadcast",
+            "sequence numbers",
+            "hold-back queue",
+            "log replay",
+            "single point of failure",
+            "timestamp oracle",
+            "FoundationDB",
+            "CORFU",
+            "Défago",
+        ],
+        aliases: &["sequencer", "global-sequencer", "total-order-broadcast"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct(
             "The sequencer logs each number before it broadcasts it. Replicas apply in order and replay what they miss.",
@@ -97,14 +58,6 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    scenario: ScenarioInfo {
-        size: "replicas",
-        infrastructure: &["seq"],
-        traffic: &["transaction-every-ms"],
-        advice: "For `A broadcasts m1`, begin with `broadcast` and `set order = total`",
-        ..ScenarioInfo::DEFAULT
-    },
-    opens_with: &[("latency-ms", "75..85")],
     ops: &[
         op("deposit", "Deposit", "This replica submits a deposit.").with(&[ops::number("Amount", 100, (1, 999))]),
         op("interest", "Add interest", "This replica submits an interest payment on the whole balance.")
@@ -113,29 +66,67 @@ static INFO: LabInfo = LabInfo {
             .with(&[ops::number("Amount", 500, (1, 999))]),
     ],
     metrics: OrderMetrics::IDS,
-    speed: 0.12,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::TRANSACTION_EVERY_MS, 0).at_ms(0),
-                cmd::set(LATENCY, 80..=80).at_ms(0),
-                cmd::request("n1", Op::Deposit(50)).at_ms(0),
-                cmd::request("n2", Op::Deposit(20)).at_ms(10),
-                cmd::request("n3", Op::Deposit(30)).at_ms(20),
-                cmd::request("n2", Op::Interest(10)).at_ms(440),
-                cmd::cut("seq", "n3").one_way().at_ms(510),
-                cmd::heal_all().at_ms(540),
-                cmd::request("n1", Op::Deposit(100)).at_ms(540),
-                cmd::request("n2", Op::Withdraw(500)).at_ms(630),
-            ]
-        },
-        from_us: 400_000,
-        until_us: 900_000,
-        still_us: 870_000,
-        speed: 0.1,
+    guide: GuideInfo {
+        prompt: (
+            "Make a replica miss a transaction.",
+            "The sequencer numbers every transaction, and each replica applies them in that order.",
+        ),
+        actions: &[action("Cut off Replica 3", || {
+            vec![cmd::cut("seq", "n3").one_way(), cmd::request("n3", Op::Deposit(100))]
+        })],
+        hints: &[
+            hint(
+                Predicate::Note("stalled"),
+                "Replica 3 is falling behind.",
+                "It cannot even apply its own deposit. Reconnect it: can it apply the next transaction?",
+            )
+            .with_actions(&[action("Reconnect it", || vec![cmd::heal_all(), cmd::request("n2", Op::Interest(10))])]),
+            hint(
+                Predicate::Note("held-back"),
+                "A gap blocks the log.",
+                "Later transactions wait in the hold-back queue until the missing ones are replayed.",
+            ),
+            hint(
+                Predicate::Note("caught-up"),
+                "The replay filled the gap.",
+                "The same order gives the same balance. Now try it without the sequencer.",
+            )
+            .with_actions(&[action("Crash the sequencer", || {
+                vec![cmd::crash("seq"), cmd::request("n1", Op::Deposit(100))]
+            })]),
+            hint(
+                Predicate::Note("stalled"),
+                "Every write has to wait.",
+                "The sequencer is a single point of failure, and more replicas do not help.",
+            )
+            .with_actions(&[action("Restart it", || vec![cmd::restart("seq")])]),
+            hint(
+                Predicate::Note("recovered"),
+                "The sequencer picks up where it left off.",
+                "Its log is on disk, so no number is used twice. The waiting writes are retried.",
+            )
+            .leads_to("take-a-number"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::ORDER)],
-    opening_lenses: &[LensKind::Pane(&panes::ORDER), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[("latency-ms", "75..85")],
+        speed: 0.12,
+        lenses: &[LensKind::Pane(&panes::ORDER), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("latency-ms", "75..85")],
+        speed: 0.12,
+        size: "replicas",
+        infrastructure: &["seq"],
+        traffic: &["transaction-every-ms"],
+        advice: "For `A broadcasts m1`, begin with `broadcast` and `set order = total`",
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&panes::ORDER)], ..Capabilities::DEFAULT },
     ..LabInfo::BASE
 };
 
@@ -207,7 +198,7 @@ impl Lab for SequencerLab {
         json!({"balance": ledger.balance, "number": ledger.number, "waiting": queue.len(), "held": held})
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         if (1..=OPENING_US).contains(&world.config().workload_us) {
             return OPENING_US;
         }

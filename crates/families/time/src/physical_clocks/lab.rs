@@ -26,34 +26,24 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 /// The lab's description, settings and guide.
 static INFO: LabInfo = LabInfo {
     id: "physical-clocks",
+    revision: 2,
     title: "Clock synchronization",
-    aliases: &["clock-synchronization", "ntp", "ptp"],
-    alias_settings: &[("ntp", &[("scheme", "ntp")]), ("ptp", &[("scheme", "ptp-like")])],
-    family: "Time and order",
-    summary: "NTP, PTP, Cristian and Berkeley correct drifting clocks, but none can detect an asymmetric network delay.",
-    topics: &["TrueTime", "Spanner", "clock skew", "clock drift", "IEEE 1588", "slewing", "chrony", "asymmetric delay"],
-    prompt: (
-        "Can syncing make a clock wrong?",
-        "Clients steer toward the server’s time. Drag a clock, or slow one direction.",
-    ),
-    actions: &[action("Slow one direction", || vec![cmd::set(TOWARDS.id(), 50)])],
-    prompt_allows: &["clock", "towards-ms"],
-    hints: &[
-        hint(
-            Predicate::Given("towards-ms"),
-            "You slowed one direction.",
-            "On the ruler, compare each clock with true time and with its own error bound.",
-        ),
-        hint(
-            Predicate::Note("slewing"),
-            "Syncing now steers a clock to the wrong time.",
-            "An asymmetric round trip skews the result by half the difference. No client can tell.",
-        )
-        .once(Predicate::finding(MISLED))
-        .within_ms(6_000)
-        .leads_to("perfectly-in-sync"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Time and order",
+        summary: "NTP, PTP, Cristian and Berkeley correct drifting clocks, but none can detect an asymmetric network delay.",
+        topics: &[
+            "TrueTime",
+            "Spanner",
+            "clock skew",
+            "clock drift",
+            "IEEE 1588",
+            "slewing",
+            "chrony",
+            "asymmetric delay",
+        ],
+        aliases: &["clock-synchronization", "ntp", "ptp"],
+        alias_settings: &[("ntp", &[("scheme", "ntp")]), ("ptp", &[("scheme", "ptp-like")])],
+    },
     variants: &[
         correct(
             "Each direction is assumed to take half the round trip. Clocks are slewed, or stepped forward if far behind; real NTP also steps back.",
@@ -75,43 +65,64 @@ static INFO: LabInfo = LabInfo {
         param(Config::GAMMA_MS),
         DISTANCE,
     ],
-    // Cristian has no sample filter, so an asymmetry shows at the next poll. The latency leaves time to read a message.
-    opens_with: &[("scheme", "cristian"), ("latency-ms", "100")],
     ops: &[op(
         "poll",
         "Ask for the time",
         "Polls now. In Cristian and NTP the clients poll; in Berkeley and PTP the server does.",
     )],
     metrics: PhysicalMetrics::IDS,
-    speed: 0.15,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::SCHEME, Scheme::Cristian).at_ms(0),
-                cmd::set(LATENCY, 100..=100).at_ms(0),
-                cmd::set(TOWARDS.id(), 50).at_ms(1_800),
-            ]
-        },
-        from_us: 1_800_000,
-        until_us: 3_500_000,
-        still_us: 3_400_000,
-        speed: 0.2,
+    guide: GuideInfo {
+        prompt: (
+            "Can syncing make a clock wrong?",
+            "Clients steer toward the server’s time. Drag a clock, or slow one direction.",
+        ),
+        actions: &[action("Slow one direction", || vec![cmd::set(TOWARDS.id(), 50)])],
+        hints: &[
+            hint(
+                Predicate::Given("towards-ms"),
+                "You slowed one direction.",
+                "On the ruler, compare each clock with true time and with its own error bound.",
+            ),
+            hint(
+                Predicate::Note("slewing"),
+                "Syncing now steers a clock to the wrong time.",
+                "An asymmetric round trip skews the result by half the difference. No client can tell.",
+            )
+            .once(Predicate::finding(MISLED))
+            .within_ms(6_000)
+            .leads_to("perfectly-in-sync"),
+        ],
+        prompt_allows: &["clock", "towards-ms"],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: &[
-        LensKind::Checks,
-        LensKind::Metrics,
-        LensKind::Pane(&panes::CLOCK_ERROR),
-        LensKind::SpaceTime,
-        LensKind::Comparison,
-        LensKind::Inspector,
-        LensKind::Wire,
-        LensKind::Code,
-        LensKind::Story,
-    ],
-    opening_lenses: &[LensKind::Checks, LensKind::Pane(&panes::CLOCK_ERROR), LensKind::Story],
-    revision: 2,
-    wall_at_start_us: super::WALL_AT_START_US,
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        // Cristian has no sample filter, so an asymmetry shows at the next poll. The latency leaves time to read a message.
+        settings: &[("scheme", "cristian"), ("latency-ms", "100")],
+        speed: 0.15,
+        lenses: &[LensKind::Checks, LensKind::Pane(&panes::CLOCK_ERROR), LensKind::Story],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("scheme", "cristian"), ("latency-ms", "100")],
+        speed: 0.15,
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities {
+        lenses: &[
+            LensKind::Checks,
+            LensKind::Metrics,
+            LensKind::Pane(&panes::CLOCK_ERROR),
+            LensKind::SpaceTime,
+            LensKind::Comparison,
+            LensKind::Inspector,
+            LensKind::Wire,
+            LensKind::Code,
+            LensKind::Story,
+        ],
+        wall_at_start_us: super::WALL_AT_START_US,
+        ..Capabilities::DEFAULT
+    },
 };
 
 /// The time between the opening and the first request, in µs.
@@ -238,7 +249,7 @@ impl Lab for PhysicalClocksLab {
         oracle.metrics_at(now_us).values()
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         let scheme = world.config().scheme;
         before_first(world, OPENING_LEAD_US, |id, timer| scheme.is_poller(id) && timer == Timer::Poll)
     }

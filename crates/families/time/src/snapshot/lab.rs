@@ -25,31 +25,13 @@ const NODES: ParamInfo = param(Config::NODES);
 pub(super) static INFO: LabInfo = LabInfo {
     id: "snapshot",
     title: "Distributed snapshots",
-    aliases: &["chandy-lamport"],
-    summary: "Count the money in banks that never stop paying each other. Chandy–Lamport markers find a consistent cut.",
-    topics: &["Chandy-Lamport", "consistent cut", "global state", "marker", "checkpoint", "channel state"],
-    prompt: ("Can you count money while it moves?", "Drag the blue squares to move the cut."),
-    actions: &[action("Take a snapshot", || {
-        vec![cmd::request("n2", Op::Transfer(NodeId(0), 20)), cmd::request("n1", Op::Snapshot)]
-    })],
-    prompt_allows: &["transfer", "snapshot"],
-    hints: &[
-        hint(
-            Predicate::Note("finished"),
-            "The markers drew this cut.",
-            "A marker is a message: “record your balance, and what arrives before the other markers”.",
-        )
-        .allowing(&["transfer", "snapshot"])
-        .with_actions(&[action("Try it with busy banks", || {
-            vec![cmd::set(Config::TRANSFER_EVERY_MS, 100), cmd::request("n2", Op::Snapshot)]
-        })]),
-        hint(Predicate::Note("finished"), "No bank has to stop.", "Take a snapshot at any moment, and it adds up.")
-            .allowing(&["transfer", "snapshot", "transfer-every-ms"])
-            .with_actions(&[action("Take a snapshot", || vec![cmd::request("n1", Op::Snapshot)])])
-            .leads_to("snapshots-explained"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Time and order",
+        summary: "Count the money in banks that never stop paying each other. Chandy–Lamport markers find a consistent cut.",
+        topics: &["Chandy-Lamport", "consistent cut", "global state", "marker", "checkpoint", "channel state"],
+        aliases: &["chandy-lamport"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("A bank records its balance at the first marker, and each FIFO channel until that channel’s marker."),
         bug(Bugs::NO_CHANNEL_STATE),
@@ -63,36 +45,60 @@ pub(super) static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::EXAMPLE),
     ],
-    given: Some(&given::GIVEN),
-    opens_with: &[("example", "on"), ("transfer-every-ms", "0"), ("latency-ms", "40")],
+    ops: &[
+        op("snapshot", "Take a snapshot", "The bank records its balance and sends markers."),
+        op("transfer", "Transfer", "The bank sends money to another.")
+            .with(&[node("To", "n2"), ops::number("Amount", 20, (1, 800))]),
+    ],
+    metrics: SnapshotMetrics::IDS,
+    guide: GuideInfo {
+        prompt: ("Can you count money while it moves?", "Drag the blue squares to move the cut."),
+        actions: &[action("Take a snapshot", || {
+            vec![cmd::request("n2", Op::Transfer(NodeId(0), 20)), cmd::request("n1", Op::Snapshot)]
+        })],
+        hints: &[
+            hint(
+                Predicate::Note("finished"),
+                "The markers drew this cut.",
+                "A marker is a message: “record your balance, and what arrives before the other markers”.",
+            )
+            .allowing(&["transfer", "snapshot"])
+            .with_actions(&[action("Try it with busy banks", || {
+                vec![cmd::set(Config::TRANSFER_EVERY_MS, 100), cmd::request("n2", Op::Snapshot)]
+            })]),
+            hint(Predicate::Note("finished"), "No bank has to stop.", "Take a snapshot at any moment, and it adds up.")
+                .allowing(&["transfer", "snapshot", "transfer-every-ms"])
+                .with_actions(&[action("Take a snapshot", || vec![cmd::request("n1", Op::Snapshot)])])
+                .leads_to("snapshots-explained"),
+        ],
+        prompt_allows: &["transfer", "snapshot"],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
+    },
+    opening: OpeningInfo {
+        settings: &[("example", "on"), ("transfer-every-ms", "0"), ("latency-ms", "40")],
+        speed: 0.05,
+        picture: Picture::SpaceTime,
+        lenses: &[LensKind::Pane(&BANKS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
     scenario: ScenarioInfo {
+        settings: &[("example", "off"), ("transfer-every-ms", "0"), ("latency-ms", "40")],
+        speed: 0.05,
         traffic: &["transfer-every-ms"],
-        settings: &[("example", "off")],
         phrases: &[
             Phrase::new("pay|send", "transfer").with(&["", "20"]),
             Phrase::new("take a snapshot|start a snapshot|record|checkpoint", "snapshot"),
         ],
         ..ScenarioInfo::DEFAULT
     },
-    ops: &[
-        op("snapshot", "Take a snapshot", "The bank records its balance and sends markers."),
-        op("transfer", "Transfer", "The bank sends money to another.")
-            .with(&[node("To", "n2"), ops::number("Amount", 20, (1, 800))]),
-    ],
-    background_work: Some((TERMINATION, "The snapshot cannot finish")),
-    speed: 0.05,
-    showcase: Showcase {
-        commands: Vec::new,
-        from_us: 10_000,
-        until_us: EXAMPLE_END_US,
-        still_us: EXAMPLE_END_US,
-        speed: 0.05,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&BANKS)],
+        given: Some(&given::GIVEN),
+        background_work: Some((TERMINATION, "The snapshot cannot finish")),
+        ..Capabilities::DEFAULT
     },
-    family: "Time and order",
-    metrics: SnapshotMetrics::IDS,
-    picture: Picture::SpaceTime,
-    lenses: lab::lenses![LensKind::Pane(&BANKS)],
-    opening_lenses: &[LensKind::Pane(&BANKS), LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -143,7 +149,7 @@ impl Lab for SnapshotLab {
         Box::new(SnapshotScene::new(People::new(run, &NODES)))
     }
 
-    fn opening_us(world: &World<Bank>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         if world.config().example { EXAMPLE_END_US } else { 0 }
     }
 

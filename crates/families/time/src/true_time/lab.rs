@@ -22,45 +22,21 @@ const NODES: ParamInfo = param(Config::NODES);
 static INFO: LabInfo = LabInfo {
     id: "true-time",
     title: "TrueTime",
-    aliases: &["truetime", "commit-wait"],
-    summary: "Clocks that admit their error can order transactions worldwide, if each commit waits out the uncertainty.",
-    topics: &[
-        "Spanner",
-        "external consistency",
-        "strict serializability",
-        "clock uncertainty",
-        "atomic clock",
-        "snapshot read",
-        "safe time",
-    ],
-    prompt: ("T2 starts after T1. Is its timestamp always larger?", "Drag a clock to skew it."),
-    actions: &[action("Skew both clocks", || with_skewed_clocks(cmd::request("n1", Op::WriteAndCall(NodeId(1)))))],
-    prompt_allows: &["write-and-call"],
-    hints: &[
-        hint(
-            Predicate::Note("in-order"),
-            "T2 still got the larger timestamp.",
-            "T1 stayed hidden until its timestamp had passed everywhere. That is commit wait.",
-        )
-        .allowing(&["write-and-call"])
-        .with_actions(&[action("Trust the clocks", || with_skewed_clocks(cmd::set(Config::UNCERTAINTY_MS, 0)))]),
-        hint(
-            Predicate::Note("reversed"),
-            "T2 came later, but its timestamp is smaller.",
-            "The clocks are off by more than they admit.",
-        )
-        .allowing(&["write-and-call"])
-        .with_actions(&[action("Admit 7 ms of error", || vec![cmd::set(Config::UNCERTAINTY_MS, 7)])]),
-        hint(
-            Predicate::Note("in-order"),
-            "The order is right again.",
-            "Each write waits twice the uncertainty, so better clocks make faster commits.",
-        )
-        .allowing(&["write-and-call"])
-        .leads_to("true-time-explained"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Time and order",
+        summary: "Clocks that admit their error can order transactions worldwide, if each commit waits out the uncertainty.",
+        topics: &[
+            "Spanner",
+            "external consistency",
+            "strict serializability",
+            "clock uncertainty",
+            "atomic clock",
+            "snapshot read",
+            "safe time",
+        ],
+        aliases: &["truetime", "commit-wait"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("A write takes the latest possible time, and stays invisible until that time has certainly passed."),
         bug(Bugs::NO_COMMIT_WAIT),
@@ -75,34 +51,64 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::EXAMPLE),
     ],
-    given: Some(&GIVEN),
-    opens_with: &[("nodes", "2"), ("example", "on"), ("transaction-every-ms", "0"), ("latency-ms", "3")],
-    scenario: ScenarioInfo {
-        traffic: &["transaction-every-ms"],
-        settings: &[("example", "off")],
-        setting_words: &[("epsilon", "uncertainty-ms")],
-        phrases: &[Phrase::new("commit|increment", "write"), Phrase::new("call|tell", "write-and-call")],
-        ..ScenarioInfo::DEFAULT
-    },
     ops: &[
         op("write", "Write", "Increments this region’s counter."),
         op("write-and-call", "Write, then call", "T1 writes here. After its commit, a friend starts T2 elsewhere.")
             .with(&[node("Friend in", "n2")]),
         op("read", "Snapshot read", "Reads all counters at one timestamp, without locks."),
     ],
-    speed: 0.01,
-    showcase: Showcase {
-        commands: Vec::new,
-        from_us: 8_000,
-        until_us: EXAMPLE_END_US,
-        still_us: EXAMPLE_END_US,
-        speed: 0.01,
-    },
-    family: "Time and order",
     metrics: TrueTimeMetrics::IDS,
-    picture: Picture::SpaceTime,
-    lenses: lab::lenses![LensKind::Pane(&SHARDS)],
-    opening_lenses: &[LensKind::Pane(&SHARDS), LensKind::Checks],
+    guide: GuideInfo {
+        prompt: ("T2 starts after T1. Is its timestamp always larger?", "Drag a clock to skew it."),
+        actions: &[action("Skew both clocks", || with_skewed_clocks(cmd::request("n1", Op::WriteAndCall(NodeId(1)))))],
+        hints: &[
+            hint(
+                Predicate::Note("in-order"),
+                "T2 still got the larger timestamp.",
+                "T1 stayed hidden until its timestamp had passed everywhere. That is commit wait.",
+            )
+            .allowing(&["write-and-call"])
+            .with_actions(&[action("Trust the clocks", || with_skewed_clocks(cmd::set(Config::UNCERTAINTY_MS, 0)))]),
+            hint(
+                Predicate::Note("reversed"),
+                "T2 came later, but its timestamp is smaller.",
+                "The clocks are off by more than they admit.",
+            )
+            .allowing(&["write-and-call"])
+            .with_actions(&[action("Admit 7 ms of error", || vec![cmd::set(Config::UNCERTAINTY_MS, 7)])]),
+            hint(
+                Predicate::Note("in-order"),
+                "The order is right again.",
+                "Each write waits twice the uncertainty, so better clocks make faster commits.",
+            )
+            .allowing(&["write-and-call"])
+            .leads_to("true-time-explained"),
+        ],
+        prompt_allows: &["write-and-call"],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
+    },
+    opening: OpeningInfo {
+        settings: &[("nodes", "2"), ("example", "on"), ("transaction-every-ms", "0"), ("latency-ms", "3")],
+        speed: 0.01,
+        picture: Picture::SpaceTime,
+        lenses: &[LensKind::Pane(&SHARDS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("nodes", "2"), ("example", "off"), ("transaction-every-ms", "0"), ("latency-ms", "3")],
+        speed: 0.01,
+        traffic: &["transaction-every-ms"],
+        setting_words: &[("epsilon", "uncertainty-ms")],
+        phrases: &[Phrase::new("commit|increment", "write"), Phrase::new("call|tell", "write-and-call")],
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&SHARDS)],
+        given: Some(&GIVEN),
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -178,7 +184,7 @@ impl Lab for TrueTimeLab {
         Box::new(TrueTimeScene::new(People::new(run, &NODES)))
     }
 
-    fn opening_us(world: &World<Region>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         if world.config().example { EXAMPLE_END_US } else { 0 }
     }
 

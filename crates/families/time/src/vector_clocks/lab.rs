@@ -52,64 +52,26 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 /// The lab's description, settings and guide.
 static INFO: LabInfo = LabInfo {
     id: "vector-clocks",
+    revision: 3,
     title: "Vector clocks",
-    aliases: &["version-vectors", "causal-broadcast"],
-    alias_settings: &[("causal-broadcast", &[("causal-delivery", "on")])],
-    family: "Time and order",
-    summary: "One counter per process tells whether two events are ordered or concurrent, so conflicts are caught and replies follow their posts.",
-    topics: &[
-        "causality",
-        "happened-before",
-        "causal delivery",
-        "concurrent writes",
-        "dotted version vectors",
-        "siblings",
-        "conflicts",
-        "Dynamo",
-        "Riak",
-        "anti-entropy",
-    ],
-    prompt: ("Two writes at once: which one wins?", "Click two dots to compare their vectors."),
-    actions: &[action("Write at the same time", || {
-        let write = |node: &'static str, value| cmd::request(node, Op::Write("balance".into(), value));
-        vec![cmd::set(Config::ACT_EVERY_MS, 0), write("n1", 120), write("n2", 70)]
-    })],
-    prompt_allows: &["clock"],
-    hints: &[
-        hint(
-            Predicate::Note("kept-siblings"),
-            "Neither wins: {who} keeps both values.",
-            "Their vectors show that neither write saw the other.",
-        )
-        .with_actions(&[action("Let Alice post a photo", || {
-            vec![
-                cmd::hold("n1", "n3").one_way(),
-                // Otherwise anti-entropy would fetch the photo from n2 while the user reads.
-                cmd::hold("n3", "n2").one_way(),
-                cmd::request("n1", Op::Post("photo".into())),
-            ]
-        })]),
-        hint(Predicate::Note("shown"), "{who} shows the post.", "What if a reply reaches Carol before the post does?")
-            .with_actions(&[action("Let Bob reply", || {
-                vec![cmd::set(Config::CAUSAL_DELIVERY, true), cmd::request("n2", Op::Reply("nice".into()))]
-            })]),
-        hint(
-            Predicate::Note("waits"),
-            "{who} holds the reply back.",
-            "The reply's vector counts a post that {who} has not shown, so it waits in a buffer.",
-        )
-        .with_actions(&[action("Deliver the photo", || {
-            vec![cmd::release("n1", "n3").one_way(), cmd::release("n3", "n2").one_way()]
-        })]),
-        hint(
-            Predicate::Note("shown-late"),
-            "{who} shows the photo, then the reply.",
-            "This is causal delivery: no post appears before the posts that its author had seen.",
-        )
-        .leads_to("photo-and-comment"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(WORKLOAD),
+    listing: ListingInfo {
+        family: "Time and order",
+        summary: "One counter per process tells whether two events are ordered or concurrent, so conflicts are caught and replies follow their posts.",
+        topics: &[
+            "causality",
+            "happened-before",
+            "causal delivery",
+            "concurrent writes",
+            "dotted version vectors",
+            "siblings",
+            "conflicts",
+            "Dynamo",
+            "Riak",
+            "anti-entropy",
+        ],
+        aliases: &["version-vectors", "causal-broadcast"],
+        alias_settings: &[("causal-broadcast", &[("causal-delivery", "on")])],
+    },
     variants: &[
         correct("One entry per process, causal delivery, and dotted version vectors for registers."),
         bug(Bugs::NO_CAUSAL_DELIVERY),
@@ -131,47 +93,90 @@ static INFO: LabInfo = LabInfo {
         param(Config::CHAT),
         ALL_CLOCKS,
     ],
-    plain_settings: &[("all-clocks", "off")],
+    ops: &[POST, REPLY, TELL, WRITE, GET, PUT, LOCAL],
+    metrics: FeedMetrics::IDS,
+    guide: GuideInfo {
+        prompt: ("Two writes at once: which one wins?", "Click two dots to compare their vectors."),
+        actions: &[action("Write at the same time", || {
+            let write = |node: &'static str, value| cmd::request(node, Op::Write("balance".into(), value));
+            vec![cmd::set(Config::ACT_EVERY_MS, 0), write("n1", 120), write("n2", 70)]
+        })],
+        hints: &[
+            hint(
+                Predicate::Note("kept-siblings"),
+                "Neither wins: {who} keeps both values.",
+                "Their vectors show that neither write saw the other.",
+            )
+            .with_actions(&[action("Let Alice post a photo", || {
+                vec![
+                    cmd::hold("n1", "n3").one_way(),
+                    // Otherwise anti-entropy would fetch the photo from n2 while the user reads.
+                    cmd::hold("n3", "n2").one_way(),
+                    cmd::request("n1", Op::Post("photo".into())),
+                ]
+            })]),
+            hint(
+                Predicate::Note("shown"),
+                "{who} shows the post.",
+                "What if a reply reaches Carol before the post does?",
+            )
+            .with_actions(&[action("Let Bob reply", || {
+                vec![cmd::set(Config::CAUSAL_DELIVERY, true), cmd::request("n2", Op::Reply("nice".into()))]
+            })]),
+            hint(
+                Predicate::Note("waits"),
+                "{who} holds the reply back.",
+                "The reply's vector counts a post that {who} has not shown, so it waits in a buffer.",
+            )
+            .with_actions(&[action("Deliver the photo", || {
+                vec![cmd::release("n1", "n3").one_way(), cmd::release("n3", "n2").one_way()]
+            })]),
+            hint(
+                Predicate::Note("shown-late"),
+                "{who} shows the photo, then the reply.",
+                "This is causal delivery: no post appears before the posts that its author had seen.",
+            )
+            .leads_to("photo-and-comment"),
+        ],
+        prompt_allows: &["clock"],
+        purposes: PURPOSES,
+        workload: Some(WORKLOAD),
+        ..GuideInfo::DEFAULT
+    },
+    opening: OpeningInfo {
+        settings: &[
+            ("chat", "on"),
+            ("act-every-ms", "0"),
+            ("ask-every-ms", "0"),
+            ("skew-ms", "0"),
+            ("latency-ms", "100"),
+            ("all-clocks", "off"),
+        ],
+        speed: 0.1,
+        picture: Picture::SpaceTime,
+        lenses: &[LensKind::Comparison, LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
     scenario: ScenarioInfo {
+        settings: &[
+            ("chat", "off"),
+            ("act-every-ms", "0"),
+            ("ask-every-ms", "0"),
+            ("skew-ms", "0"),
+            ("latency-ms", "100"),
+        ],
+        speed: 0.1,
         traffic: &["act-every-ms"],
-        settings: &[("chat", "off")],
         store: Some(Store::new("write", "", &[])),
         advice: "For `A broadcasts m1`, begin with `broadcast` and `set order = causal`",
         ..ScenarioInfo::DEFAULT
     },
-    opens_with: &[
-        ("chat", "on"),
-        ("act-every-ms", "0"),
-        ("ask-every-ms", "0"),
-        ("skew-ms", "0"),
-        ("latency-ms", "100"),
-    ],
-    ops: &[POST, REPLY, TELL, WRITE, GET, PUT, LOCAL],
-    metrics: FeedMetrics::IDS,
-    speed: 0.1,
-    picture: Picture::SpaceTime,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::ACT_EVERY_MS, 0).at_ms(0),
-                cmd::set(LATENCY, 50..=60).at_ms(0),
-                cmd::set(Config::SKEW_MS, 0).at_ms(0),
-                cmd::delay("n1", "n3", 280).one_way().at_ms(0),
-                cmd::request("n1", Op::Post("photo".into())).at_ms(40),
-                cmd::request("n2", Op::Reply("nice".into())).at_ms(160),
-            ]
-        },
-        from_us: 0,
-        until_us: 300_000,
-        still_us: 300_000,
-        speed: 0.1,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Comparison],
+        forgets_on_restart: true,
+        wall_at_start_us: WALL_AT_START_US,
+        ..Capabilities::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Comparison],
-    opening_lenses: &[LensKind::Comparison, LensKind::Checks],
-    revision: 3,
-    wall_at_start_us: WALL_AT_START_US,
-    forgets_on_restart: true,
-    ..LabInfo::BASE
 };
 
 /// The time from the opening to the first event, in µs.
@@ -304,7 +309,7 @@ impl Lab for VectorClocksLab {
         }
     }
 
-    fn opening_us(world: &World<Process>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         if world.config().chat {
             return AFTER_CHAT_US;
         }

@@ -146,7 +146,7 @@ mod tests {
 
     #[test]
     fn slow_reads_without_the_cache_are_trouble() {
-        let mut session = Scenario::<CacheLab>::opening(&ENTRY).at_ms(5_000, cmd::crash("n1")).session_at_ms(5_000);
+        let mut session = Scenario::<CacheLab>::of_story(&ENTRY).at_ms(5_000, cmd::crash("n1")).session_at_ms(5_000);
         for time_ms in (6_000..12_000).step_by(170) {
             session.seek(time_ms * 1_000);
             let line = session.checks_summary().service.unwrap();

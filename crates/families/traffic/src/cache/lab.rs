@@ -26,64 +26,35 @@ const DRAIN_WAIT_MS: u64 = 60_000;
 
 static INFO: LabInfo = LabInfo {
     id: "cache",
+    revision: 2,
     title: "Caching",
-    aliases: &["caching"],
-    family: "Traffic",
-    summary: "An entry expires and every client hits the database at once. See a cache stampede, a cache that never warms up, and the fix.",
-    topics: &[
-        "cache stampede",
-        "thundering herd",
-        "dogpile",
-        "single-flight",
-        "cache invalidation",
-        "cache-aside",
-        "write-through",
-        "TTL",
-        "ETag",
-        "memcached",
-        "Redis",
-        "Varnish",
-        "CDN",
-        "cache miss",
-        "hit rate",
-        "request coalescing",
-        "cold cache",
-        "look-aside cache",
-        "metastable failure",
-    ],
-    prompt: (
-        "How much work does a cache save?",
-        "It answers repeated reads from memory. Each such hit spares the slow database a query.",
-    ),
-    actions: &[action("Crash the cache", || vec![cmd::crash("n1")])
-        .then_watch("The cache is down, so every read goes to the database. Watch its queue.")],
-    hints: &[
-        hint(
-            Predicate::Note("fetches"),
-            "Without the cache, reads are slow.",
-            "The database gets more than it can serve, so they queue. Bring the cache back.",
-        )
-        .once(Predicate::figure_at_least(1, 1_000_000))
-        .within_ms(QUEUE_WAIT_MS)
-        .with_actions(&[action("Restart the cache", || vec![cmd::restart("n1"), cmd::set(Config::LATE_FILL, true)])
-            .then_watch("It starts empty. Each miss refills it, while the database works off its queue.")]),
-        hint(
-            Predicate::Note("filled"),
-            "Reads hit the cache again, so the queue drains.",
-            "Each miss queried the database, and cached the reply for next time.",
-        )
-        .once(Predicate::figure_at_least(0, 50))
-        .within_ms(QUEUE_WAIT_MS),
-        hint(
-            Predicate::Note("got"),
-            "The queue is gone, and reads are fast again.",
-            "This is cache-aside: read from the cache, and query the database only on a miss.",
-        )
-        .once(Predicate::figure_at_most(1, 600_000))
-        .within_ms(DRAIN_WAIT_MS)
-        .leads_to("everybody-at-once"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Traffic",
+        summary: "An entry expires and every client hits the database at once. See a cache stampede, a cache that never warms up, and the fix.",
+        topics: &[
+            "cache stampede",
+            "thundering herd",
+            "dogpile",
+            "single-flight",
+            "cache invalidation",
+            "cache-aside",
+            "write-through",
+            "TTL",
+            "ETag",
+            "memcached",
+            "Redis",
+            "Varnish",
+            "CDN",
+            "cache miss",
+            "hit rate",
+            "request coalescing",
+            "cold cache",
+            "look-aside cache",
+            "metastable failure",
+        ],
+        aliases: &["caching"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct(
             "A writer updates the database, then deletes the entry. The delete revokes the leases of slow readers.",
@@ -115,19 +86,6 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::AUTOMATIC),
     ],
-    opens_with: &[
-        ("single-flight", "off"),
-        ("late-fill", "off"),
-        ("ttl-from", "fill"),
-        ("ttl-ms", "4000"),
-        ("keys", "3"),
-        ("arrivals-per-s", "45"),
-        ("workers", "3"),
-        ("latency-ms", "90..100"),
-    ],
-    // Nothing expires or changes until the reader acts.
-    plain_settings: &[("ttl-ms", "600000"), ("write-every-ms", "0"), ("arrivals-per-s", "25")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("read", "Read", "A client reads a key, trying the cache first.")
             .with(&[ops::number("Key", 1, (1, 100))])
@@ -137,31 +95,67 @@ static INFO: LabInfo = LabInfo {
             .for_any_node(),
     ],
     metrics: CacheMetrics::IDS,
-    speed: 0.3,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::TTL_FROM, TtlStart::Fill).at_ms(0),
-                cmd::set(Config::TTL_MS, 4_000).at_ms(0),
-                cmd::set(Config::KEYS, 3).at_ms(0),
-                cmd::set(Config::WORKERS, 3).at_ms(0),
-                cmd::set(Config::SINGLE_FLIGHT, false).at_ms(0),
-                cmd::set(Config::LATE_FILL, false).at_ms(0),
-                cmd::set(Config::ARRIVALS_PER_S, 45).at_ms(0),
-                cmd::set(LATENCY, 90..=100).at_ms(0),
-                cmd::crash("n1").at_ms(3_500),
-                cmd::restart("n1").at_ms(5_000),
-            ]
-        },
-        from_us: 3_200_000,
-        until_us: 8_200_000,
-        still_us: 8_035_000,
-        speed: 0.5,
+    guide: GuideInfo {
+        prompt: (
+            "How much work does a cache save?",
+            "It answers repeated reads from memory. Each such hit spares the slow database a query.",
+        ),
+        actions: &[action("Crash the cache", || vec![cmd::crash("n1")])
+            .then_watch("The cache is down, so every read goes to the database. Watch its queue.")],
+        hints: &[
+            hint(
+                Predicate::Note("fetches"),
+                "Without the cache, reads are slow.",
+                "The database gets more than it can serve, so they queue. Bring the cache back.",
+            )
+            .once(Predicate::figure_at_least(1, 1_000_000))
+            .within_ms(QUEUE_WAIT_MS)
+            .with_actions(&[action("Restart the cache", || {
+                vec![cmd::restart("n1"), cmd::set(Config::LATE_FILL, true)]
+            })
+            .then_watch("It starts empty. Each miss refills it, while the database works off its queue.")]),
+            hint(
+                Predicate::Note("filled"),
+                "Reads hit the cache again, so the queue drains.",
+                "Each miss queried the database, and cached the reply for next time.",
+            )
+            .once(Predicate::figure_at_least(0, 50))
+            .within_ms(QUEUE_WAIT_MS),
+            hint(
+                Predicate::Note("got"),
+                "The queue is gone, and reads are fast again.",
+                "This is cache-aside: read from the cache, and query the database only on a miss.",
+            )
+            .once(Predicate::figure_at_most(1, 600_000))
+            .within_ms(DRAIN_WAIT_MS)
+            .leads_to("everybody-at-once"),
+        ],
+        purposes: PURPOSES,
+        holds_back: &[("ttl-ms", "4000"), ("write-every-ms", "5000")],
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&LOAD), LensKind::Pane(&VALUES)],
-    opening_lenses: &[LensKind::Pane(&LOAD), LensKind::Checks],
-    revision: 2,
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        // Nothing expires or changes until the reader acts.
+        settings: &[
+            ("single-flight", "off"),
+            ("late-fill", "off"),
+            ("ttl-from", "fill"),
+            ("ttl-ms", "600000"),
+            ("keys", "3"),
+            ("arrivals-per-s", "25"),
+            ("workers", "3"),
+            ("latency-ms", "90..100"),
+            ("write-every-ms", "0"),
+        ],
+        speed: 0.3,
+        lenses: &[LensKind::Pane(&LOAD), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&LOAD), LensKind::Pane(&VALUES)],
+        ..Capabilities::DEFAULT
+    },
 };
 
 /// With the default settings, the first entry expires shortly after this time.
@@ -256,7 +250,7 @@ impl Lab for CacheLab {
         is_harmful.then(|| format!("a read was {} out of date", lab::prelude::duration(stale_us)))
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         let config = world.config();
         match config.ttl_from {
             TtlStart::Miss => OPENING_US,

@@ -5,6 +5,17 @@ use lab::prelude::*;
 use super::{Node, Note, Op};
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[
+        ("single-flight", "off"),
+        ("late-fill", "off"),
+        ("ttl-from", "fill"),
+        ("ttl-ms", "4000"),
+        ("keys", "3"),
+        ("arrivals-per-s", "45"),
+        ("workers", "3"),
+        ("latency-ms", "90..100"),
+    ],
+    speed: 0.3,
     aliases: &[("n1", "cache|redis|memcached|cdn"), ("n2", "db|database|postgres|mysql|origin")],
     traffic: &["automatic", "write-every-ms"],
     needs_load: true,

@@ -37,48 +37,29 @@ fn ship_broken_version(percent: u64) -> Vec<LabCommand> {
 static INFO: LabInfo = LabInfo {
     id: "canary",
     title: "Canary release",
-    aliases: &["canary-release", "blue-green", "rolling-update"],
-    alias_settings: &[
-        ("canary-release", &[("strategy", "canary")]),
-        ("blue-green", &[("strategy", "blue-green")]),
-        ("rolling-update", &[("strategy", "rolling")]),
-    ],
-    family: "Traffic",
-    summary: "Ship a new version to a few users first, so that a bad release has a small blast radius.",
-    topics: &[
-        "deployment",
-        "feature flag",
-        "gradual rollout",
-        "percentage rollout",
-        "rollback",
-        "blast radius",
-        "progressive delivery",
-        "A/B test",
-        "Argo Rollouts",
-        "Flagger",
-        "LaunchDarkly",
-    ],
-    prompt: (
-        "What if the next release is broken?",
-        "Ship it to 5 % of users first, as a canary, and switch on automatic rollback.",
-    ),
-    actions: &[action("Ship a bad canary", || ship_broken_version(5))
-        .then_watch("The canary is out. Watch its error rate while the router collects samples.")],
-    hints: &[
-        hint(
-            Predicate::Note("rolled-back"),
-            "The router caught it and rolled back.",
-            "The red cells are the blast radius. How big does it get without a canary?",
-        )
-        .with_actions(&[action("Ship it to everyone", || ship_broken_version(100))]),
-        hint(
-            Predicate::Note("rolled-back"),
-            "Rolled back again. Compare the red cells.",
-            "Detection takes time, and until then a bad version hurts the users who are on it.",
-        )
-        .leads_to("same-unlucky-people"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Traffic",
+        summary: "Ship a new version to a few users first, so that a bad release has a small blast radius.",
+        topics: &[
+            "deployment",
+            "feature flag",
+            "gradual rollout",
+            "percentage rollout",
+            "rollback",
+            "blast radius",
+            "progressive delivery",
+            "A/B test",
+            "Argo Rollouts",
+            "Flagger",
+            "LaunchDarkly",
+        ],
+        aliases: &["canary-release", "blue-green", "rolling-update"],
+        alias_settings: &[
+            ("canary-release", &[("strategy", "canary")]),
+            ("blue-green", &[("strategy", "blue-green")]),
+            ("rolling-update", &[("strategy", "rolling")]),
+        ],
+    },
     variants: &[
         correct("A hash of the release and the user picks the version, so users keep it as the share grows."),
         bug(Bugs::RANDOM_PER_REQUEST).with(&[("percent", Setting::number(50))]),
@@ -94,8 +75,6 @@ static INFO: LabInfo = LabInfo {
         LATENCY.by_default_range(20, 40),
         DISTANCE,
     ],
-    opens_with: &[("percent", "5"), ("latency-ms", "110..130")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("call", "Request", "A client sends a request for one user.")
             .with(&[ops::number("User", 1, (1, USERS as i64))])
@@ -103,19 +82,41 @@ static INFO: LabInfo = LabInfo {
         op("release", "Next release", "The router ships a new version beside the last one that was not rolled back."),
     ],
     metrics: CanaryMetrics::IDS,
-    speed: 0.2,
-    showcase: Showcase {
-        commands: || {
-            let opening = [cmd::set(Config::PERCENT, 5).at_ms(0), cmd::set(LATENCY, 110..=130).at_ms(0)];
-            opening.into_iter().chain(ship_broken_version(5).into_iter().map(|it| it.at_ms(2_500))).collect()
-        },
-        from_us: 2_200_000,
-        until_us: 4_300_000,
-        still_us: 4_050_000,
-        speed: 0.25,
+    guide: GuideInfo {
+        prompt: (
+            "What if the next release is broken?",
+            "Ship it to 5 % of users first, as a canary, and switch on automatic rollback.",
+        ),
+        actions: &[action("Ship a bad canary", || ship_broken_version(5))
+            .then_watch("The canary is out. Watch its error rate while the router collects samples.")],
+        hints: &[
+            hint(
+                Predicate::Note("rolled-back"),
+                "The router caught it and rolled back.",
+                "The red cells are the blast radius. How big does it get without a canary?",
+            )
+            .with_actions(&[action("Ship it to everyone", || ship_broken_version(100))]),
+            hint(
+                Predicate::Note("rolled-back"),
+                "Rolled back again. Compare the red cells.",
+                "Detection takes time, and until then a bad version hurts the users who are on it.",
+            )
+            .leads_to("same-unlucky-people"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&BUCKETS), LensKind::Pane(&VERSIONS)],
-    opening_lenses: &[LensKind::Pane(&BUCKETS), LensKind::Pane(&VERSIONS), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[("percent", "5"), ("latency-ms", "110..130")],
+        speed: 0.2,
+        lenses: &[LensKind::Pane(&BUCKETS), LensKind::Pane(&VERSIONS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&BUCKETS), LensKind::Pane(&VERSIONS)],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -205,7 +206,7 @@ impl Lab for CanaryLab {
         }
     }
 
-    fn opening_us(_: &World<Node>) -> u64 {
+    fn opening_us(_: LabContext<'_, Self>) -> u64 {
         OPENING_US
     }
 

@@ -3,6 +3,8 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("percent", "5"), ("latency-ms", "110..130")],
+    speed: 0.2,
     infrastructure: &["n1"],
     phrases: &[Phrase::new("deploy|roll out", "release"), Phrase::new("send|call", "call").with(&["1"])],
     lines: &[("roll back", "set percent = 0")],

@@ -26,46 +26,27 @@ const PLAN: PaneInfo = PaneInfo { id: "plan", title: "Plan", heading: "Workers n
 static INFO: LabInfo = LabInfo {
     id: "capacity",
     title: "Capacity planning",
-    aliases: &["queueing"],
-    family: "Traffic",
-    summary: "Raise a server from 70 % to 90 % utilization, and its latency triples.",
-    topics: &[
-        "Little's law",
-        "Erlang C",
-        "M/M/1",
-        "M/M/c",
-        "queueing theory",
-        "utilisation",
-        "headroom",
-        "capacity planning",
-        "utilization",
-        "p99",
-        "Amdahl's law",
-        "vertical scaling",
-        "scale up",
-    ],
-    prompt: (
-        "How much more load can this server take?",
-        "One worker needs 10 ms per request. Raise the load, and watch the dot on the curve.",
-    ),
-    actions: &[action("Send 90 per second", || vec![cmd::set(Config::ARRIVALS_PER_S, 90)])],
-    hints: &[
-        hint(
-            Predicate::Given("arrivals-per-s"),
-            "Watch the latency: it is not linear in load.",
-            "At 90 % it triples in the long run, though short samples vary widely. What about 110 %?",
-        )
-        .with_actions(&[action("Send 110 per second", || vec![cmd::set(Config::ARRIVALS_PER_S, 110)])
-            .then_watch("Requests now arrive faster than the worker can answer them. Watch the queue.")]),
-        hint(
-            Predicate::Given("arrivals-per-s"),
-            "Above 100 %, the queue keeps growing.",
-            "Only less load or more capacity stops it. Try the two sliders.",
-        )
-        .once(Predicate::figure_at_least(1, 50))
-        .leads_to("the-last-percents"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Traffic",
+        summary: "Raise a server from 70 % to 90 % utilization, and its latency triples.",
+        topics: &[
+            "Little's law",
+            "Erlang C",
+            "M/M/1",
+            "M/M/c",
+            "queueing theory",
+            "utilisation",
+            "headroom",
+            "capacity planning",
+            "utilization",
+            "p99",
+            "Amdahl's law",
+            "vertical scaling",
+            "scale up",
+        ],
+        aliases: &["queueing"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("All workers share one queue, and the reported latency includes the time in it."),
         bug(Bugs::LATE_CLOCK),
@@ -80,23 +61,52 @@ static INFO: LabInfo = LabInfo {
         LATENCY.by_default(0),
         DISTANCE,
     ],
-    opens_with: &[("latency-ms", "2..3")],
-    scenario: ScenarioInfo { phrases: &[Phrase::new("send|burst", "burst").with(&["#"])], ..ScenarioInfo::DEFAULT },
     ops: &[op("burst", "Send a burst", "A client sends many requests at once.")
         .with(&[ops::number("Requests", 10, (1, 1_000))])
         .for_any_node()],
     metrics: CapacityMetrics::IDS,
-    // A mean near saturation needs thousands of requests to settle.
-    speed: 1.0,
-    showcase: Showcase {
-        commands: || vec![cmd::set(LATENCY, 2..=3).at_ms(0), cmd::set(Config::ARRIVALS_PER_S, 90).at_ms(10_750)],
-        from_us: 10_000_000,
-        until_us: 13_750_000,
-        still_us: 13_750_000,
-        speed: 0.5,
+    guide: GuideInfo {
+        prompt: (
+            "How much more load can this server take?",
+            "One worker needs 10 ms per request. Raise the load, and watch the dot on the curve.",
+        ),
+        actions: &[action("Send 90 per second", || vec![cmd::set(Config::ARRIVALS_PER_S, 90)])],
+        hints: &[
+            hint(
+                Predicate::Given("arrivals-per-s"),
+                "Watch the latency: it is not linear in load.",
+                "At 90 % it triples in the long run, though short samples vary widely. What about 110 %?",
+            )
+            .with_actions(&[action("Send 110 per second", || vec![cmd::set(Config::ARRIVALS_PER_S, 110)])
+                .then_watch("Requests now arrive faster than the worker can answer them. Watch the queue.")]),
+            hint(
+                Predicate::Given("arrivals-per-s"),
+                "Above 100 %, the queue keeps growing.",
+                "Only less load or more capacity stops it. Try the two sliders.",
+            )
+            .once(Predicate::figure_at_least(1, 50))
+            .leads_to("the-last-percents"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&THEORY), LensKind::Pane(&LOADS), LensKind::Pane(&PLAN)],
-    opening_lenses: &[LensKind::Pane(&THEORY), LensKind::Pane(&LOADS), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[("latency-ms", "2..3")],
+        // A mean near saturation needs thousands of requests to settle.
+        speed: 1.0,
+        lenses: &[LensKind::Pane(&THEORY), LensKind::Pane(&LOADS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("latency-ms", "2..3")],
+        speed: 1.0,
+        phrases: &[Phrase::new("send|burst", "burst").with(&["#"])],
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&THEORY), LensKind::Pane(&LOADS), LensKind::Pane(&PLAN)],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -158,7 +168,7 @@ impl Lab for CapacityLab {
         }
     }
 
-    fn opening_us(_: &World<Node>) -> u64 {
+    fn opening_us(_: LabContext<'_, Self>) -> u64 {
         OPENING_US
     }
 

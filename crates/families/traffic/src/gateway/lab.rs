@@ -33,61 +33,29 @@ fn stall_one_call() -> Vec<cmd::LabCommand> {
 static INFO: LabInfo = LabInfo {
     id: "gateway",
     title: "API gateway and tail latency",
-    aliases: &["api-gateway", "scatter-gather"],
-    family: "Traffic",
-    summary: "With fan-out, rare slow calls make many slow pages. Hedged requests cut the tail.",
-    topics: &[
-        "tail latency",
-        "p99",
-        "hedged requests",
-        "straggler",
-        "partial response",
-        "splitter",
-        "aggregator",
-        "content-based router",
-        "fan-out",
-        "tail at scale",
-        "backend for frontend",
-        "API composition",
-        "trace waterfall",
-        "GraphQL",
-        "MapReduce",
-    ],
-    prompt: (
-        "A page is as slow as its slowest part",
-        "The gateway fans each request out to three services. Each reply fills one tile.",
-    ),
-    actions: &[STALL_ONE_CALL],
-    hints: &[
-        hint(
-            Predicate::Note("stalled"),
-            "One call stalls, and its page has to wait.",
-            "The more calls per page, the more often one is slow. Fan-out amplifies tail latency.",
-        )
-        .with_actions(&[action("Hedge after 65 ms", || vec![cmd::set(Config::HEDGE_MS, 65)])]),
-        hint(
-            Predicate::Given("hedge-ms"),
-            "Hedging is on for new pages.",
-            "If a call is late, the gateway sends a second copy to another replica. Try it.",
-        )
-        .with_actions(&[action("Stall another call", stall_one_call)]),
-        hint(
-            Predicate::Note("hedged"),
-            "The gateway sent a hedged request.",
-            "The first reply wins. If every replica is slow, though, only a timeout helps.",
-        )
-        .with_actions(&[action("Slow Ratings, add timeout", || {
-            vec![cmd::set(Config::TIMEOUT_MS, 140), cmd::request("n4", Op::Slow), cmd::request("c2", Op::Request)]
-        })
-        .then_watch("Every call to Ratings is slow now. Watch the page at 140 ms.")]),
-        hint(
-            Predicate::Note("partial"),
-            "A partial page beats a late page.",
-            "At the timeout, the gateway sent the parts it had. This is graceful degradation.",
-        )
-        .leads_to("the-slowest-part"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Traffic",
+        summary: "With fan-out, rare slow calls make many slow pages. Hedged requests cut the tail.",
+        topics: &[
+            "tail latency",
+            "p99",
+            "hedged requests",
+            "straggler",
+            "partial response",
+            "splitter",
+            "aggregator",
+            "content-based router",
+            "fan-out",
+            "tail at scale",
+            "backend for frontend",
+            "API composition",
+            "trace waterfall",
+            "GraphQL",
+            "MapReduce",
+        ],
+        aliases: &["api-gateway", "scatter-gather"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("At the timeout, the gateway sends the page with the parts that have arrived."),
         cost(Bugs::ALL_OR_NOTHING).with(&[("timeout-ms", Setting::number(150))]),
@@ -103,8 +71,6 @@ static INFO: LabInfo = LabInfo {
         LATENCY,
         DISTANCE,
     ],
-    opens_with: &[("latency-ms", "20..25"), ("service-ms", "10"), ("slow-ms", "300")],
-    scenario: ScenarioInfo { infrastructure: &["n1"], ..ScenarioInfo::DEFAULT },
     ops: &[
         op("request", "Request", "A client asks for a page.").for_any_node(),
         op("slow", "Slow down", "Every replica of a service becomes slow.").fault(),
@@ -112,19 +78,60 @@ static INFO: LabInfo = LabInfo {
         op("stall", "Stall one call", "The next call to a service is slow.").fault(),
     ],
     metrics: GatewayMetrics::IDS,
-    speed: 0.035,
-    showcase: Showcase {
-        commands: || {
-            let stall = stall_one_call().into_iter().map(|command| command.at_ms(620));
-            std::iter::once(cmd::set(LATENCY, 20..=25).at_ms(0)).chain(stall).collect()
-        },
-        from_us: 490_000,
-        until_us: 900_000,
-        still_us: 900_000,
-        speed: 0.06,
+    guide: GuideInfo {
+        prompt: (
+            "A page is as slow as its slowest part",
+            "The gateway fans each request out to three services. Each reply fills one tile.",
+        ),
+        actions: &[STALL_ONE_CALL],
+        hints: &[
+            hint(
+                Predicate::Note("stalled"),
+                "One call stalls, and its page has to wait.",
+                "The more calls per page, the more often one is slow. Fan-out amplifies tail latency.",
+            )
+            .with_actions(&[action("Hedge after 65 ms", || vec![cmd::set(Config::HEDGE_MS, 65)])]),
+            hint(
+                Predicate::Given("hedge-ms"),
+                "Hedging is on for new pages.",
+                "If a call is late, the gateway sends a second copy to another replica. Try it.",
+            )
+            .with_actions(&[action("Stall another call", stall_one_call)]),
+            hint(
+                Predicate::Note("hedged"),
+                "The gateway sent a hedged request.",
+                "The first reply wins. If every replica is slow, though, only a timeout helps.",
+            )
+            .with_actions(&[action("Slow Ratings, add timeout", || {
+                vec![cmd::set(Config::TIMEOUT_MS, 140), cmd::request("n4", Op::Slow), cmd::request("c2", Op::Request)]
+            })
+            .then_watch("Every call to Ratings is slow now. Watch the page at 140 ms.")]),
+            hint(
+                Predicate::Note("partial"),
+                "A partial page beats a late page.",
+                "At the timeout, the gateway sent the parts it had. This is graceful degradation.",
+            )
+            .leads_to("the-slowest-part"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&TRACE), LensKind::Pane(&TIMES)],
-    opening_lenses: &[LensKind::Pane(&TRACE), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[("latency-ms", "20..25"), ("service-ms", "10"), ("slow-ms", "300")],
+        speed: 0.035,
+        lenses: &[LensKind::Pane(&TRACE), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("latency-ms", "20..25"), ("service-ms", "10"), ("slow-ms", "300")],
+        speed: 0.035,
+        infrastructure: &["n1"],
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&TRACE), LensKind::Pane(&TIMES)],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -202,7 +209,7 @@ impl Lab for GatewayLab {
         }
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 

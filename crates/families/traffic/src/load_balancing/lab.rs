@@ -20,62 +20,32 @@ pub static ENTRY: Entry = Entry::of::<BalanceLab>(&INFO);
 
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
+/// It matters only with up to eight servers.
+pub(super) const QUEUE_CHART: ParamInfo = live(display_option("queue-chart", "Focus on the queues", false));
+
 static INFO: LabInfo = LabInfo {
     id: "load-balancing",
+    revision: 2,
     title: "Load balancing",
-    aliases: &["load-balancer"],
-    family: "Traffic",
-    summary: "Random picks leave some servers idle beside long queues. Comparing just two servers evens them out.",
-    topics: &[
-        "power of two choices",
-        "round robin",
-        "least connections",
-        "health check",
-        "sticky sessions",
-        "fail open",
-        "tail latency",
-        "p99",
-        "nginx",
-        "HAProxy",
-        "Envoy",
-    ],
-    prompt: (
-        "Which server should get the next request?",
-        "A load balancer spreads the work. This one picks at random, so some queues get long.",
-    ),
-    actions: &[action("Compare two servers", || vec![cmd::set(Config::POLICY, Strategy::P2c)])
-        .then_watch("Of two random servers, the less busy (green) gets the request.")],
-    hints: &[
-        hint(
-            Predicate::Given("policy"),
-            "Picking the less busy of two evens out the queues.",
-            "This is the power of two choices. How does the balancer cope with a broken server?",
-        )
-        .once(Predicate::figure_at_most(0, 400_000))
-        .with_actions(&[action("Break Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Fails))])
-            .then_watch("It answers with errors, until a health check finds out.")]),
-        hint(
-            Predicate::Note("down"),
-            "Server B failed its health check, and was ejected.",
-            "Until then, it failed every request that it got. Now it gets none.",
-        )
-        .once(Predicate::Metric { metric: "failed", constraint: Constraint::Within(1, i64::MAX) }),
-        hint(
-            Predicate::Note("picked"),
-            "The errors have stopped.",
-            "The other servers now carry Server B’s load too. Watch their queues.",
-        )
-        .once(Predicate::figure_at_most(1, 0))
-        .with_actions(&[action("Repair Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Works))])
-            .then_watch("It must pass a health check first.")]),
-        hint(
-            Predicate::Note("up"),
-            "The server passed its check, and gets requests again.",
-            "This is load balancing: spread the requests evenly over the healthy servers.",
-        )
-        .leads_to("one-more-look"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Traffic",
+        summary: "Random picks leave some servers idle beside long queues. Comparing just two servers evens them out.",
+        topics: &[
+            "power of two choices",
+            "round robin",
+            "least connections",
+            "health check",
+            "sticky sessions",
+            "fail open",
+            "tail latency",
+            "p99",
+            "nginx",
+            "HAProxy",
+            "Envoy",
+        ],
+        aliases: &["load-balancer"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct(
             "Health checks exercise the request path, and healthy servers get requests in proportion to their weights.",
@@ -98,12 +68,8 @@ static INFO: LabInfo = LabInfo {
         LATENCY.by_default(0),
         DISTANCE,
         param(Config::AUTOMATIC),
-        param(Config::QUEUE_CHART),
+        QUEUE_CHART,
     ],
-    opens_with: &[("latency-ms", "10..15")],
-    // A phone has room for the queues only above a single row of servers.
-    plain_settings: &[("queue-chart", "on"), ("servers", "5"), ("service-ms", "44"), ("arrivals-per-s", "104")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("call", "Request", "A client sends a request for a user.")
             .with(&[ops::number("User", 1, (1, USERS as i64))])
@@ -115,24 +81,64 @@ static INFO: LabInfo = LabInfo {
         op("works", "Recover", "A server is healthy again."),
     ],
     metrics: BalanceMetrics::IDS,
-    speed: 0.3,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(LATENCY, 10..=15).at_ms(0),
-                cmd::set(Config::QUEUE_CHART, true).at_ms(0),
-                cmd::set(Config::POLICY, Strategy::P2c).at_ms(20_700),
-            ]
-        },
-        from_us: 20_200_000,
-        until_us: 22_500_000,
-        still_us: 20_400_000,
-        speed: 0.2,
+    guide: GuideInfo {
+        prompt: (
+            "Which server should get the next request?",
+            "A load balancer spreads the work. This one picks at random, so some queues get long.",
+        ),
+        actions: &[action("Compare two servers", || vec![cmd::set(Config::POLICY, Strategy::P2c)])
+            .then_watch("Of two random servers, the less busy (green) gets the request.")],
+        hints: &[
+            hint(
+                Predicate::Given("policy"),
+                "Picking the less busy of two evens out the queues.",
+                "This is the power of two choices. How does the balancer cope with a broken server?",
+            )
+            .once(Predicate::figure_at_most(0, 400_000))
+            .with_actions(&[action("Break Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Fails))])
+                .then_watch("It answers with errors, until a health check finds out.")]),
+            hint(
+                Predicate::Note("down"),
+                "Server B failed its health check, and was ejected.",
+                "Until then, it failed every request that it got. Now it gets none.",
+            )
+            .once(Predicate::Metric { metric: "failed", constraint: Constraint::Within(1, i64::MAX) }),
+            hint(
+                Predicate::Note("picked"),
+                "The errors have stopped.",
+                "The other servers now carry Server B’s load too. Watch their queues.",
+            )
+            .once(Predicate::figure_at_most(1, 0))
+            .with_actions(&[action("Repair Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Works))])
+                .then_watch("It must pass a health check first.")]),
+            hint(
+                Predicate::Note("up"),
+                "The server passed its check, and gets requests again.",
+                "This is load balancing: spread the requests evenly over the healthy servers.",
+            )
+            .leads_to("one-more-look"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&TIMES), LensKind::Pane(&SERVERS)],
-    opening_lenses: &[LensKind::Pane(&TIMES), LensKind::Pane(&SERVERS), LensKind::Checks],
-    revision: 2,
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        // A phone has room for the queues only above a single row of servers.
+        settings: &[
+            ("latency-ms", "10..15"),
+            ("queue-chart", "on"),
+            ("servers", "5"),
+            ("service-ms", "44"),
+            ("arrivals-per-s", "104"),
+        ],
+        speed: 0.3,
+        lenses: &[LensKind::Pane(&TIMES), LensKind::Pane(&SERVERS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&TIMES), LensKind::Pane(&SERVERS)],
+        ..Capabilities::DEFAULT
+    },
 };
 
 /// The lab opens once the queues have had time to grow.
@@ -234,7 +240,7 @@ impl Lab for BalanceLab {
         }
     }
 
-    fn opening_us(_: &World<Node>) -> u64 {
+    fn opening_us(_: LabContext<'_, Self>) -> u64 {
         OPENING_US
     }
 

@@ -79,9 +79,6 @@ struct Config {
     sessions: Sessions,
     #[param(title = "Clients act on their own", default = true)]
     automatic: bool,
-    /// It changes only the picture, and only that of up to eight servers.
-    #[param(title = "Focus on the queues", default = false, live)]
-    queue_chart: bool,
     bugs: Bugs,
 }
 

@@ -77,7 +77,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
         (Is(2), "Users stay with the server that has their session, and lose it if that server fails."),
     ]),
     setting(
-        Config::QUEUE_CHART.key,
+        super::lab::QUEUE_CHART.key,
         "This setting hides the figures on the cards, so that the queues stand out.",
         "The setting changes only the picture.",
     ),

@@ -3,12 +3,13 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("latency-ms", "10..15"), ("policy", "round-robin"), ("arrivals-per-s", "20")],
+    speed: 0.3,
     size: "servers",
     infrastructure: &["n1"],
     aliases: &[("n1", "lb|balancer|proxy|nginx|haproxy")],
     traffic: &["automatic"],
     needs_load: true,
-    settings: &[("policy", "round-robin"), ("arrivals-per-s", "20")],
     setting_words: &[("algorithm|strategy", "policy")],
     phrases: &[
         Phrase::new("call|send|request|make", "call").with(&["1"]),

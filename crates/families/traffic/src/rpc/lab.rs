@@ -25,51 +25,32 @@ const LOSS: ParamInfo = live(params::number(super::LOSS_KEY, "Message loss", 100
 
 static INFO: LabInfo = LabInfo {
     id: "rpc",
+    revision: 2,
     title: "Remote procedure calls",
-    aliases: &["remote-procedure-call"],
-    family: "Traffic",
-    summary: "A lost request and a lost reply look the same to the caller, so a retry may run the call twice.",
-    topics: &[
-        "at most once",
-        "at least once",
-        "exactly once",
-        "timeout",
-        "retry",
-        "duplicate request cache",
-        "lost reply",
-        "graceful shutdown",
-        "back-pressure",
-        "streaming",
-        "gRPC",
-        "Thrift",
-        "Sun RPC",
-        "HTTP services",
-        "delivery guarantees",
-        "message queue",
-    ],
-    prompt: ("What if a call gets no reply?", "Drop Alice's requests and the replies to Bob. Did their calls run?"),
-    actions: &[action("Drop their messages", || vec![cmd::cut("c1", "n1").one_way(), cmd::cut("n1", "c2").one_way()])],
-    hints: &[
-        hint(
-            Predicate::Given("cut"),
-            "A cut link drops messages silently.",
-            "Compare what each caller sees with what the server has really executed.",
-        ),
-        hint(
-            Predicate::Note("timed-out"),
-            "A timeout leaves the outcome unknown.",
-            "A caller cannot tell whether its call ran. Can a server fail calls without leaving doubt?",
-        )
-        .with_actions(&[action("Heal and shut down", || vec![cmd::heal_all(), cmd::request("n1", Op::ShutDown)])]),
-        hint(
-            Predicate::Note("stopped"),
-            "The server finished its calls, then stopped.",
-            "For two seconds it refuses new ones. A refused first attempt is safe to retry.",
-        )
-        .leads_to("was-it-executed"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(action("Make a call", || vec![cmd::request("c1", Op::Add(2, 3))])),
+    listing: ListingInfo {
+        family: "Traffic",
+        summary: "A lost request and a lost reply look the same to the caller, so a retry may run the call twice.",
+        topics: &[
+            "at most once",
+            "at least once",
+            "exactly once",
+            "timeout",
+            "retry",
+            "duplicate request cache",
+            "lost reply",
+            "graceful shutdown",
+            "back-pressure",
+            "streaming",
+            "gRPC",
+            "Thrift",
+            "Sun RPC",
+            "HTTP services",
+            "delivery guarantees",
+            "message queue",
+        ],
+        aliases: &["remote-procedure-call"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("In at-most-once mode, a duplicate call gets the saved reply, even after a restart."),
         bug(Bugs::NO_TIMEOUT),
@@ -87,8 +68,6 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[("loss-ppm", "0"), ("latency-ms", "70..80")],
-    scenario: ScenarioInfo { traffic: &["call-every-ms"], needs_load: true, ..ScenarioInfo::DEFAULT },
     ops: &[
         op("add", "Add", "A client asks the server to add two numbers.")
             .with(&[ops::number("a", 2, (0, 1_000_000)), ops::number("b", 3, (0, 1_000_000))])
@@ -99,29 +78,48 @@ static INFO: LabInfo = LabInfo {
         op("shut-down", "Shut down", "The server refuses new calls, finishes the ones in progress, and stops."),
     ],
     metrics: RpcMetrics::IDS,
-    speed: 0.1,
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(LOSS, 0).at_ms(0),
-                cmd::set(Config::CALL_EVERY_MS, 0).at_ms(0),
-                cmd::set(LATENCY, 70..=80).at_ms(0),
-                cmd::cut("c1", "n1").one_way().at_ms(0),
-                cmd::cut("n1", "c2").one_way().at_ms(0),
-                cmd::request("c3", Op::Add(4, 4)).at_ms(60),
-                cmd::request("c1", Op::Add(2, 3)).at_ms(100),
-                cmd::request("c2", Op::Add(2, 3)).at_ms(100),
-            ]
-        },
-        from_us: 60_000,
-        until_us: 480_000,
-        still_us: 335_000,
-        speed: 0.1,
+    guide: GuideInfo {
+        prompt: ("What if a call gets no reply?", "Drop Alice's requests and the replies to Bob. Did their calls run?"),
+        actions: &[action("Drop their messages", || {
+            vec![cmd::cut("c1", "n1").one_way(), cmd::cut("n1", "c2").one_way()]
+        })],
+        hints: &[
+            hint(
+                Predicate::Given("cut"),
+                "A cut link drops messages silently.",
+                "Compare what each caller sees with what the server has really executed.",
+            ),
+            hint(
+                Predicate::Note("timed-out"),
+                "A timeout leaves the outcome unknown.",
+                "A caller cannot tell whether its call ran. Can a server fail calls without leaving doubt?",
+            )
+            .with_actions(&[action("Heal and shut down", || vec![cmd::heal_all(), cmd::request("n1", Op::ShutDown)])]),
+            hint(
+                Predicate::Note("stopped"),
+                "The server finished its calls, then stopped.",
+                "For two seconds it refuses new ones. A refused first attempt is safe to retry.",
+            )
+            .leads_to("was-it-executed"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(action("Make a call", || vec![cmd::request("c1", Op::Add(2, 3))])),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&CALLS)],
-    opening_lenses: &[LensKind::Pane(&CALLS), LensKind::Checks],
-    revision: 2,
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[("loss-ppm", "0"), ("latency-ms", "70..80")],
+        speed: 0.1,
+        lenses: &[LensKind::Pane(&CALLS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        settings: &[("loss-ppm", "0"), ("latency-ms", "70..80")],
+        speed: 0.1,
+        traffic: &["call-every-ms"],
+        needs_load: true,
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&CALLS)], ..Capabilities::DEFAULT },
 };
 
 /// The time for which a sweep injects faults, and the time for which it then continues without them.
@@ -194,7 +192,7 @@ impl Lab for RpcLab {
         }
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 

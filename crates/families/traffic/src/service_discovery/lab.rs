@@ -23,60 +23,30 @@ const LIST: PaneInfo = PaneInfo { id: "registry", title: "Registry", heading: "I
 /// The lab.
 static INFO: LabInfo = LabInfo {
     id: "service-discovery",
+    revision: 2,
     title: "Service discovery",
-    aliases: &["service-registry", "discovery"],
-    family: "Traffic",
-    summary: "A crashed instance stays in the registry until its TTL expires. Until then, clients keep calling it.",
-    topics: &[
-        "service registry",
-        "heartbeat",
-        "lease",
-        "TTL",
-        "stale entry",
-        "failure detector",
-        "deregister",
-        "graceful shutdown",
-        "connection draining",
-        "Eureka",
-        "Consul",
-        "etcd",
-        "ZooKeeper",
-        "Kubernetes endpoints",
-    ],
-    prompt: (
-        "How do clients find a server that is alive?",
-        "They ask the registry. It lists each instance for as long as its heartbeats arrive.",
-    ),
-    actions: &[action("Crash Instance A", || vec![cmd::crash("n2")])],
-    hints: &[
-        hint(
-            Predicate::Given("crash"),
-            "Instance A sends no heartbeats.",
-            "It stays listed until its time to live runs out.",
-        ),
-        hint(
-            Predicate::Note("expired"),
-            "The registry dropped Instance A.",
-            "New lookups find only live ones. A planned shutdown need not wait for the TTL.",
-        )
-        .once(Predicate::figure_at_most(1, 0))
-        .within_ms(8_000)
-        .with_actions(&[action("Shut down Instance D", || vec![cmd::request("n5", Op::Stop)])
-            .then_watch("It tells the registry before it stops.")]),
-        hint(
-            Predicate::Note("deregistered"),
-            "Instance D has left the registry.",
-            "It still answers calls, until each client has looked up a list without it.",
-        ),
-        hint(
-            Predicate::Note("stopped"),
-            "Instance D stopped, and no call to it failed.",
-            "This is service discovery: clients look up the live instances in a registry.",
-        )
-        .once(Predicate::figure_at_most(0, 0))
-        .leads_to("the-registry-lists-the-dead"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Traffic",
+        summary: "A crashed instance stays in the registry until its TTL expires. Until then, clients keep calling it.",
+        topics: &[
+            "service registry",
+            "heartbeat",
+            "lease",
+            "TTL",
+            "stale entry",
+            "failure detector",
+            "deregister",
+            "graceful shutdown",
+            "connection draining",
+            "Eureka",
+            "Consul",
+            "etcd",
+            "ZooKeeper",
+            "Kubernetes endpoints",
+        ],
+        aliases: &["service-registry", "discovery"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("An entry is removed when its instance deregisters, or by the first sweep after its TTL expires."),
         bug(Bugs::NEVER_EXPIRES),
@@ -93,26 +63,61 @@ static INFO: LabInfo = LabInfo {
         LATENCY,
         DISTANCE,
     ],
-    opens_with: &[("crash-every-ms", "0"), ("latency-ms", "120..200")],
-    plain_settings: &[("heartbeat-ms", "700"), ("expiry-ms", "1000")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("stop", "Shut down gracefully", "An instance deregisters, drains its remaining calls, and exits."),
         op("call", "Call", "A client calls a random listed instance.").for_any_node(),
     ],
     metrics: DiscoveryMetrics::IDS,
-    speed: 0.4,
-    showcase: Showcase {
-        commands: || vec![cmd::set(LATENCY, 120..=200).at_ms(0)],
-        from_us: 1_000_000,
-        until_us: 4_750_000,
-        still_us: 4_750_000,
-        speed: 0.6,
+    guide: GuideInfo {
+        prompt: (
+            "How do clients find a server that is alive?",
+            "They ask the registry. It lists each instance for as long as its heartbeats arrive.",
+        ),
+        actions: &[action("Crash Instance A", || vec![cmd::crash("n2")])],
+        hints: &[
+            hint(
+                Predicate::Given("crash"),
+                "Instance A sends no heartbeats.",
+                "It stays listed until its time to live runs out.",
+            ),
+            hint(
+                Predicate::Note("expired"),
+                "The registry dropped Instance A.",
+                "New lookups find only live ones. A planned shutdown need not wait for the TTL.",
+            )
+            .once(Predicate::figure_at_most(1, 0))
+            .within_ms(8_000)
+            .with_actions(&[action("Shut down Instance D", || vec![cmd::request("n5", Op::Stop)])
+                .then_watch("It tells the registry before it stops.")]),
+            hint(
+                Predicate::Note("deregistered"),
+                "Instance D has left the registry.",
+                "It still answers calls, until each client has looked up a list without it.",
+            ),
+            hint(
+                Predicate::Note("stopped"),
+                "Instance D stopped, and no call to it failed.",
+                "This is service discovery: clients look up the live instances in a registry.",
+            )
+            .once(Predicate::figure_at_most(0, 0))
+            .leads_to("the-registry-lists-the-dead"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&LIST)],
-    opening_lenses: &[LensKind::Pane(&LIST), LensKind::Checks],
-    revision: 2,
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        settings: &[
+            ("crash-every-ms", "0"),
+            ("latency-ms", "120..200"),
+            ("heartbeat-ms", "700"),
+            ("expiry-ms", "1000"),
+        ],
+        speed: 0.4,
+        lenses: &[LensKind::Pane(&LIST), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&LIST)], ..Capabilities::DEFAULT },
 };
 
 /// The length of a sweep's fault phase, and of the calm after it, in µs.
@@ -199,7 +204,7 @@ impl Lab for DiscoveryLab {
         }
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         if world.config().crash_us == 0 {
             // All instances have registered by then.
             return world.config().heartbeat_us * 3 / 4;

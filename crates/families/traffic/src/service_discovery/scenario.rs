@@ -5,6 +5,8 @@ use lab::prelude::*;
 use super::{Node, REGISTRY};
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("crash-every-ms", "0"), ("latency-ms", "120..200")],
+    speed: 0.4,
     size: "instances",
     infrastructure: &["n1"],
     aliases: &[("n1", "consul|etcd|dns")],

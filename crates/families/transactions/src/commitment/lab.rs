@@ -23,25 +23,31 @@ const TRANSFER: OpInfo =
 
 /// The catalog fields that both labs have in common.
 pub(crate) const BASE: LabInfo = LabInfo {
-    family: "Transactions and coordination",
-    scenario: super::scenario::SCENARIO,
+    listing: ListingInfo { family: "Transactions and coordination", ..ListingInfo::DEFAULT },
     ops: &[TRANSFER],
     metrics: CommitMetrics::IDS,
-    speed: 0.02,
-    roles: Some(&Roles {
-        holder: "coordinator",
-        holds: "coordinates",
-        seeker: "account in doubt",
-        seeks: "in doubt",
-        number: "transaction",
-        turning: "Vote",
-    }),
-    lenses: lab::lenses![
-        LensKind::Pane(&panes::TRANSACTIONS),
-        LensKind::Pane(&panes::LOCKS),
-        LensKind::Pane(&panes::DISKS)
-    ],
-    opening_lenses: &[LensKind::Pane(&panes::TRANSACTIONS), LensKind::Pane(&panes::LOCKS), LensKind::Checks],
+    opening: OpeningInfo {
+        speed: 0.02,
+        lenses: &[LensKind::Pane(&panes::TRANSACTIONS), LensKind::Pane(&panes::LOCKS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![
+            LensKind::Pane(&panes::TRANSACTIONS),
+            LensKind::Pane(&panes::LOCKS),
+            LensKind::Pane(&panes::DISKS)
+        ],
+        roles: Some(&Roles {
+            holder: "coordinator",
+            holds: "coordinates",
+            seeker: "account in doubt",
+            seeks: "in doubt",
+            number: "transaction",
+            turning: "Vote",
+        }),
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -152,7 +158,7 @@ impl<P: LabProtocol> Lab for CommitLab<P> {
         (split > 0).then(|| count(split, "transfer") + " both committed and aborted")
     }
 
-    fn opening_us(world: &World<P>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         let before_us = before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Workload);
         if world.config().stall && world.config().workload_us > 0 {
             // The first prepares are on their way, so the banks vote even if the coordinator crashes at once.

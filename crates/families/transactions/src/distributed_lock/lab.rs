@@ -24,57 +24,28 @@ static INFO: LabInfo = LabInfo {
     id: "distributed-lock",
     revision: 2,
     title: "Distributed locks",
-    aliases: &["fencing-tokens", "redlock"],
-    alias_settings: &[
-        ("fencing-tokens", &[("fencing", "on")]),
-        ("redlock", &[("store", "majority"), ("wall-clock", "on"), ("fencing", "off")]),
-    ],
-    family: "Transactions and coordination",
-    summary: "A pause outlasts a lease, and two workers both think they hold the lock. Only a fencing token keeps the data safe.",
-    topics: &[
-        "lease",
-        "TTL",
-        "fencing token",
-        "mutual exclusion",
-        "GC pause",
-        "stale write",
-        "Redis",
-        "SETNX",
-        "Chubby",
-        "Kleppmann",
-        "clock jump",
-    ],
-    prompt: (
-        "Only the lock’s holder may write data.",
-        "The lock is a lease: it expires unless renewed. Freeze its holder.",
-    ),
-    actions: &[PAUSE_HOLDER],
-    hints: &[
-        hint(
-            Predicate::Given("pause"),
-            "{who} is paused.",
-            "It cannot renew, so its lease runs out and frees the lock. Watch the countdown.",
-        ),
-        hint(
-            Predicate::InCharge(2),
-            "Two workers think they hold the lock.",
-            "Each new holder gets a higher token: {new} has {new#}, and {old} still has {old#}.",
-        ),
-        hint(
-            Predicate::Note("applied"),
-            "{new} writes, so the database has seen token {new#}.",
-            "{old} still thinks it holds the lock, and was about to write. What if it wakes up?",
-        )
-        .with_actions(&[action("Wake the old holder", || vec![cmd::resume(cmd::OLD_LEADER)])
-            .then_watch("It wakes up unaware that it lost the lock, and first writes with its old token.")]),
-        hint(
-            Predicate::Note("fenced"),
-            "The database rejected the old holder’s write.",
-            "It had already seen a higher token. This check, called fencing, makes the lock safe.",
-        )
-        .leads_to("distributed-lock-explained"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Transactions and coordination",
+        summary: "A pause outlasts a lease, and two workers both think they hold the lock. Only a fencing token keeps the data safe.",
+        topics: &[
+            "lease",
+            "TTL",
+            "fencing token",
+            "mutual exclusion",
+            "GC pause",
+            "stale write",
+            "Redis",
+            "SETNX",
+            "Chubby",
+            "Kleppmann",
+            "clock jump",
+        ],
+        aliases: &["fencing-tokens", "redlock"],
+        alias_settings: &[
+            ("fencing-tokens", &[("fencing", "on")]),
+            ("redlock", &[("store", "majority"), ("wall-clock", "on"), ("fencing", "off")]),
+        ],
+    },
     variants: &[
         correct("Leases expire, every grant has a larger token, and the database rejects old tokens."),
         bug(Bugs::NO_FENCING),
@@ -100,10 +71,6 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::AUTOMATIC),
     ],
-    // Messages are slow enough to read, and the lease is short enough to wait for.
-    opens_with: &[("ttl-ms", "3000"), ("latency-ms", "240..255")],
-    plain_settings: &[("ttl-ms", "2000"), ("latency-ms", "180..190")],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("release", "Release the lock", "The holder gives the lock back, and asks again after a short rest."),
         op("acquire", "Ask for the lock", "A client tries to get the lock right now."),
@@ -111,28 +78,61 @@ static INFO: LabInfo = LabInfo {
         op("peek", "Ask who holds the lock", "A client reads one store’s copy of the lock, which may be stale."),
     ],
     metrics: LockMetrics::IDS,
-    background_work: Some((super::oracle::HOLDER, "Nobody can take the lock")),
-    speed: 0.42,
-    roles: Some(&Roles {
-        holder: "holder",
-        holds: "",
-        seeker: "waiter",
-        seeks: "waits",
-        number: "token",
-        turning: "Grant",
-    }),
-    showcase: Showcase {
-        commands: || {
-            vec![cmd::set(LATENCY, 300).at_ms(500), cmd::pause("c1").at_ms(1_000), cmd::resume("c1").at_ms(7_250)]
-        },
-        from_us: 3_000_000,
-        until_us: 8_500_000,
-        still_us: 7_700_000,
-        speed: 0.6,
+    guide: GuideInfo {
+        prompt: (
+            "Only the lock’s holder may write data.",
+            "The lock is a lease: it expires unless renewed. Freeze its holder.",
+        ),
+        actions: &[PAUSE_HOLDER],
+        hints: &[
+            hint(
+                Predicate::Given("pause"),
+                "{who} is paused.",
+                "It cannot renew, so its lease runs out and frees the lock. Watch the countdown.",
+            ),
+            hint(
+                Predicate::InCharge(2),
+                "Two workers think they hold the lock.",
+                "Each new holder gets a higher token: {new} has {new#}, and {old} still has {old#}.",
+            ),
+            hint(
+                Predicate::Note("applied"),
+                "{new} writes, so the database has seen token {new#}.",
+                "{old} still thinks it holds the lock, and was about to write. What if it wakes up?",
+            )
+            .with_actions(&[action("Wake the old holder", || vec![cmd::resume(cmd::OLD_LEADER)])
+                .then_watch("It wakes up unaware that it lost the lock, and first writes with its old token.")]),
+            hint(
+                Predicate::Note("fenced"),
+                "The database rejected the old holder’s write.",
+                "It had already seen a higher token. This check, called fencing, makes the lock safe.",
+            )
+            .leads_to("distributed-lock-explained"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::LEASES), LensKind::Pane(&panes::DISKS)],
-    opening_lenses: &[LensKind::Pane(&panes::LEASES), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        // Messages are slow enough to read, and the lease is short enough to wait for.
+        settings: &[("ttl-ms", "2000"), ("latency-ms", "180..190")],
+        speed: 0.42,
+        lenses: &[LensKind::Pane(&panes::LEASES), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&panes::LEASES), LensKind::Pane(&panes::DISKS)],
+        roles: Some(&Roles {
+            holder: "holder",
+            holds: "",
+            seeker: "waiter",
+            seeks: "waits",
+            number: "token",
+            turning: "Grant",
+        }),
+        background_work: Some((super::oracle::HOLDER, "Nobody can take the lock")),
+        ..Capabilities::DEFAULT
+    },
 };
 
 pub(super) struct LockLab;
@@ -248,7 +248,7 @@ impl Lab for LockLab {
         (number > 0).then(|| count(number as usize, "stale write") + " applied")
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         let config = world.config();
         let grant_us = 2 * config.quorum() as u64 * world.longest_way_us(NodeId(0), PRIMARY);
         let copy_us = match config.store {

@@ -3,6 +3,8 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("ttl-ms", "3000"), ("latency-ms", "240..255")],
+    speed: 0.42,
     named: "c",
     aliases: &[("n1", "lock|redis|zookeeper|etcd|lockservice|lockserver"), ("db", "db|storage|resource")],
     traffic: &["automatic"],

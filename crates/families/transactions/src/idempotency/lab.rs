@@ -31,56 +31,23 @@ pub(super) fn drop_receipts() -> Vec<LabCommand> {
 static INFO: LabInfo = LabInfo {
     id: "idempotency",
     title: "Idempotency keys",
-    aliases: &["idempotency-key", "idempotency-keys", "idempotent-receiver"],
-    alias_settings: &[("idempotency-key", &[("key", "on")]), ("idempotency-keys", &[("key", "on")])],
-    family: "Transactions and coordination",
-    summary: "The receipt is lost, so the client retries. A key lets the server recognize the retry and charge only once.",
-    topics: &[
-        "exactly once",
-        "double charge",
-        "retry",
-        "deduplication",
-        "unique constraint",
-        "Stripe",
-        "Idempotency-Key header",
-        "TTL",
-        "Helland",
-    ],
-    prompt: (
-        "Retry a payment, but charge only once.",
-        "Alice and Bob retry until they get a receipt. What if only the receipt is lost?",
-    ),
-    actions: &[action("Drop Alice’s receipts", drop_receipts)],
-    hints: &[
-        hint(
-            Predicate::Given("cut"),
-            "The link is cut.",
-            "A client with no receipt cannot tell whether it paid, so it retries. Watch the statement.",
-        ),
-        hint(
-            Predicate::Note("replayed"),
-            "The key made the retry safe.",
-            "The server found the key in its table and charged nothing more. What if there is no key?",
-        )
-        .with_actions(&[action("Turn keys off", || vec![cmd::set(Config::KEY, false)])
-            .then_watch("Alice is still retrying. Watch her card statement.")]),
-        hint(
-            Predicate::Note("no-key"),
-            "Without a key, a retry is charged again.",
-            "To the server, every retry now looks like a new purchase. See Alice’s card statement.",
-        )
-        .once(Predicate::figure_at_least(0, 1))
-        .expecting_violation()
-        .with_actions(&[action("Heal and use keys", || vec![cmd::set(Config::KEY, true), cmd::heal_all()])]),
-        hint(
-            Predicate::Given("heal-all"),
-            "Receipts get through again.",
-            "Keys prevent duplicates but do not undo them. Any extra charge stays on the card.",
-        )
-        .expecting_violation()
-        .leads_to("charged-twice"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Transactions and coordination",
+        summary: "The receipt is lost, so the client retries. A key lets the server recognize the retry and charge only once.",
+        topics: &[
+            "exactly once",
+            "double charge",
+            "retry",
+            "deduplication",
+            "unique constraint",
+            "Stripe",
+            "Idempotency-Key header",
+            "TTL",
+            "Helland",
+        ],
+        aliases: &["idempotency-key", "idempotency-keys", "idempotent-receiver"],
+        alias_settings: &[("idempotency-key", &[("key", "on")]), ("idempotency-keys", &[("key", "on")])],
+    },
     variants: &[
         correct("The key, the amount and the charge are committed together. A retry gets the stored receipt."),
         bug(Bugs::NO_KEY),
@@ -97,7 +64,6 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("pay", "Pay", "A client pays with a fresh key, and retries for up to 30 seconds.")
             .with(&[ops::number("Dollars", 50, (1, 999))])
@@ -106,25 +72,55 @@ static INFO: LabInfo = LabInfo {
             .for_any_node(),
     ],
     metrics: ChargeMetrics::IDS,
-    speed: 0.05,
-    opens_with: &[("loss-ppm", "0"), ("timeout-ms", "200"), ("pay-every-ms", "200")],
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(LOSS, 0).at_ms(0),
-                cmd::set(Config::KEY, false).at_ms(960),
-                cmd::cut("n1", "c1").one_way().at_ms(960),
-                cmd::request("c1", Op::Pay(50)).at_ms(960),
-                cmd::heal_all().at_ms(1_100),
-            ]
-        },
-        from_us: 950_000,
-        until_us: 1_390_000,
-        still_us: 1_325_000,
-        speed: 0.07,
+    guide: GuideInfo {
+        prompt: (
+            "Retry a payment, but charge only once.",
+            "Alice and Bob retry until they get a receipt. What if only the receipt is lost?",
+        ),
+        actions: &[action("Drop Alice’s receipts", drop_receipts)],
+        hints: &[
+            hint(
+                Predicate::Given("cut"),
+                "The link is cut.",
+                "A client with no receipt cannot tell whether it paid, so it retries. Watch the statement.",
+            ),
+            hint(
+                Predicate::Note("replayed"),
+                "The key made the retry safe.",
+                "The server found the key in its table and charged nothing more. What if there is no key?",
+            )
+            .with_actions(&[action("Turn keys off", || vec![cmd::set(Config::KEY, false)])
+                .then_watch("Alice is still retrying. Watch her card statement.")]),
+            hint(
+                Predicate::Note("no-key"),
+                "Without a key, a retry is charged again.",
+                "To the server, every retry now looks like a new purchase. See Alice’s card statement.",
+            )
+            .once(Predicate::figure_at_least(0, 1))
+            .expecting_violation()
+            .with_actions(&[action("Heal and use keys", || vec![cmd::set(Config::KEY, true), cmd::heal_all()])]),
+            hint(
+                Predicate::Given("heal-all"),
+                "Receipts get through again.",
+                "Keys prevent duplicates but do not undo them. Any extra charge stays on the card.",
+            )
+            .expecting_violation()
+            .leads_to("charged-twice"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&PAYMENTS), LensKind::Pane(&KEYS)],
-    opening_lenses: &[LensKind::Pane(&PAYMENTS), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[("loss-ppm", "0"), ("timeout-ms", "200"), ("pay-every-ms", "200")],
+        speed: 0.05,
+        lenses: &[LensKind::Pane(&PAYMENTS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&PAYMENTS), LensKind::Pane(&KEYS)],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -200,7 +196,7 @@ impl Lab for IdempotencyLab {
         (number > 0).then(|| count(number as usize, "duplicate charge"))
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 10_000, |_, timer| timer == Timer::NextPayment)
     }
 

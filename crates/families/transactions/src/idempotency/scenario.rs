@@ -3,6 +3,8 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("loss-ppm", "0"), ("timeout-ms", "200"), ("pay-every-ms", "200")],
+    speed: 0.05,
     traffic: &["pay-every-ms"],
     nouns: "payment|card|customer",
     setting_words: &[("idempotency|idempotency-key|keys", "key")],

@@ -17,56 +17,24 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "lock-ordering",
     title: "Lock ordering",
-    aliases: &["deadlock", "deadlock-detection"],
-    alias_settings: &[("deadlock-detection", &[("strategy", "detect")])],
-    family: "Transactions and coordination",
-    summary: "Two opposite bank transfers deadlock. Taking locks in a fixed order prevents it.",
-    topics: &[
-        "wait-for graph",
-        "circular wait",
-        "lock wait timeout",
-        "lock hierarchy",
-        "deadlock victim",
-        "two-phase locking",
-        "dining philosophers",
-        "Coffman conditions",
-        "PostgreSQL",
-        "InnoDB",
-    ],
-    prompt: (
-        "Cause a deadlock.",
-        "Alice and Bob pay each other. Both lock A first. What if each locks the payer first?",
-    ),
-    actions: &[action("Lock the payer first", || vec![cmd::set(Config::STRATEGY, Strategy::None)])],
-    hints: &[
-        hint(
-            Predicate::Given("strategy"),
-            "Lock ordering is off.",
-            "In their next transfers, Alice starts with A and Bob with B. Watch the arrows.",
-        ),
-        hint(
-            Predicate::Note("deadlocked"),
-            "The transfers wait for each other in a cycle.",
-            "Nothing has crashed, but no transfer in the cycle can finish until one is aborted.",
-        )
-        .with_actions(&[action("Detect deadlocks", || vec![cmd::set(Config::STRATEGY, Strategy::Detect)])])
-        .expecting_violation(),
-        hint(
-            Predicate::Note("victim"),
-            "The database aborted a victim.",
-            "The victim has to retry. Detection breaks deadlocks, but does not prevent them.",
-        )
-        .with_actions(&[action("Lock in order", || vec![cmd::set(Config::STRATEGY, Strategy::Ordered)])])
-        .expecting_violation(),
-        hint(
-            Predicate::Given("strategy"),
-            "Always lock A before B.",
-            "With lock ordering, a transfer that waits for A holds nothing, so no cycle can form.",
-        )
-        .expecting_violation()
-        .leads_to("sort-two-names"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Transactions and coordination",
+        summary: "Two opposite bank transfers deadlock. Taking locks in a fixed order prevents it.",
+        topics: &[
+            "wait-for graph",
+            "circular wait",
+            "lock wait timeout",
+            "lock hierarchy",
+            "deadlock victim",
+            "two-phase locking",
+            "dining philosophers",
+            "Coffman conditions",
+            "PostgreSQL",
+            "InnoDB",
+        ],
+        aliases: &["deadlock", "deadlock-detection"],
+        alias_settings: &[("deadlock-detection", &[("strategy", "detect")])],
+    },
     variants: &[
         correct("Every transfer locks its accounts in alphabetical order, and each only once."),
         bug(Bugs::NO_ORDER),
@@ -83,22 +51,58 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[("latency-ms", "90..100"), ("work-ms", "100")],
-    scenario: super::scenario::SCENARIO,
     ops: &[op("transfer", "Transfer", "A client locks both accounts and moves the money, if the payer has enough.")
         .with(&[text("from", "A", 1), text("to", "B", 1), ops::number("amount", 10, (1, 100))])
         .for_any_node()],
     metrics: BankMetrics::IDS,
-    speed: 0.2,
-    showcase: Showcase {
-        commands: || vec![cmd::set(Config::STRATEGY, Strategy::None).at_ms(100)],
-        from_us: 300_000,
-        until_us: 1_300_000,
-        still_us: 1_200_000,
-        speed: 0.2,
+    guide: GuideInfo {
+        prompt: (
+            "Cause a deadlock.",
+            "Alice and Bob pay each other. Both lock A first. What if each locks the payer first?",
+        ),
+        actions: &[action("Lock the payer first", || vec![cmd::set(Config::STRATEGY, Strategy::None)])],
+        hints: &[
+            hint(
+                Predicate::Given("strategy"),
+                "Lock ordering is off.",
+                "In their next transfers, Alice starts with A and Bob with B. Watch the arrows.",
+            ),
+            hint(
+                Predicate::Note("deadlocked"),
+                "The transfers wait for each other in a cycle.",
+                "Nothing has crashed, but no transfer in the cycle can finish until one is aborted.",
+            )
+            .with_actions(&[action("Detect deadlocks", || vec![cmd::set(Config::STRATEGY, Strategy::Detect)])])
+            .expecting_violation(),
+            hint(
+                Predicate::Note("victim"),
+                "The database aborted a victim.",
+                "The victim has to retry. Detection breaks deadlocks, but does not prevent them.",
+            )
+            .with_actions(&[action("Lock in order", || vec![cmd::set(Config::STRATEGY, Strategy::Ordered)])])
+            .expecting_violation(),
+            hint(
+                Predicate::Given("strategy"),
+                "Always lock A before B.",
+                "With lock ordering, a transfer that waits for A holds nothing, so no cycle can form.",
+            )
+            .expecting_violation()
+            .leads_to("sort-two-names"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::WAIT_FOR), LensKind::Pane(&panes::LOCKS)],
-    opening_lenses: &[LensKind::Pane(&panes::WAIT_FOR), LensKind::Pane(&panes::LOCKS)],
+    opening: OpeningInfo {
+        settings: &[("latency-ms", "90..100"), ("work-ms", "100")],
+        speed: 0.2,
+        lenses: &[LensKind::Pane(&panes::WAIT_FOR), LensKind::Pane(&panes::LOCKS)],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&panes::WAIT_FOR), LensKind::Pane(&panes::LOCKS)],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -191,7 +195,7 @@ impl Lab for BankLab {
         BankMetrics { pending: ledger.totals().waiting, ..oracle.metrics }.values()
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 100_000, |_, timer| timer == Timer::Transfer)
     }
 

@@ -10,7 +10,7 @@ use super::oracle::{SagaMetrics, SagaOracle};
 use super::panes::{self, EFFECTS, LOG};
 use super::purposes::PURPOSES;
 use super::scene::{SagaScene, order_hue};
-use super::{BROKER, Bugs, Config, FailAt, Msg, Node, Note, ORDERS, Op, STEPS, Status, Timer, words};
+use super::{BROKER, Bugs, Config, Msg, Node, Note, ORDERS, Op, STEPS, Status, Timer, words};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<SagaLab>(&INFO);
@@ -21,44 +21,24 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "saga",
     title: "Sagas",
-    aliases: &["sagas", "saga-pattern", "compensating-transaction"],
-    family: "Transactions and coordination",
-    summary: "One order, three services, no shared transaction. When a step fails, the earlier ones are compensated.",
-    topics: &[
-        "compensation",
-        "orchestration",
-        "choreography",
-        "outbox",
-        "rollback",
-        "microservices",
-        "double refund",
-        "Temporal",
-        "Step Functions",
-        "Garcia-Molina",
-    ],
-    prompt: ("In a saga, each step has an undo.", "An order charges, reserves and ships. What if shipping fails?"),
-    actions: &[action("Make shipping fail", || {
-        vec![cmd::set(Config::HOLD_ORDERS, true), cmd::request("n1", Op::FailingOrder(3))]
-    })
-    .then_watch("The card is charged before shipping fails. Watch the saga go back and undo each step.")],
-    hints: &[
-        hint(
-            Predicate::Note("aborted"),
-            "The saga undid the order, last step first.",
-            "An undo step, such as the refund, is called a compensation. What if a step hangs?",
-        )
-        .with_actions(&[action("Make a payment hang", || vec![cmd::request("n1", Op::HangingOrder)])
-            .then_watch("Payment charges the card but never replies. The order service retries, then gives up.")]),
-        hint(
-            Predicate::Note("compensated"),
-            "No reply came, so the saga refunded the card to be safe.",
-            "A timeout means unknown, not failed. A saga compensates every step that may have run.",
-        )
-        .once(Predicate::figure_at_most(0, 0))
-        .leads_to("saga-explained"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(action("Place an order", || vec![cmd::request("n1", Op::Order)])),
+    listing: ListingInfo {
+        family: "Transactions and coordination",
+        summary: "One order, three services, no shared transaction. When a step fails, the earlier ones are compensated.",
+        topics: &[
+            "compensation",
+            "orchestration",
+            "choreography",
+            "outbox",
+            "rollback",
+            "microservices",
+            "double refund",
+            "Temporal",
+            "Step Functions",
+            "Garcia-Molina",
+        ],
+        aliases: &["sagas", "saga-pattern", "compensating-transaction"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Every step that may have run is compensated, and compensations are retried until they succeed."),
         bug(Bugs::NO_LOG),
@@ -78,7 +58,6 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::HOLD_ORDERS),
     ],
-    scenario: super::scenario::SCENARIO,
     ops: &[
         op("order", "Place order", "Starts a saga across payment, inventory and shipping."),
         op("failing-order", "Failing order", "An order that one step declines: 1 payment, 2 inventory, 3 shipping.")
@@ -87,18 +66,43 @@ static INFO: LabInfo = LabInfo {
         op("hanging-order", "Hanging payment", "An order whose payment goes through but never replies.").fault(),
     ],
     metrics: SagaMetrics::IDS,
-    opens_with: &[("sagas", "10000"), ("timeout-ms", "120")],
-    plain_settings: &[("latency-ms", "16..19"), ("timeout-ms", "50")],
-    speed: 0.05,
-    showcase: Showcase {
-        commands: || vec![cmd::set(Config::FAIL_AT, FailAt::Shipping).at_ms(0)],
-        from_us: 30_000,
-        until_us: 360_000,
-        still_us: 355_000,
-        speed: 0.05,
+    guide: GuideInfo {
+        prompt: ("In a saga, each step has an undo.", "An order charges, reserves and ships. What if shipping fails?"),
+        actions: &[action("Make shipping fail", || {
+            vec![cmd::set(Config::HOLD_ORDERS, true), cmd::request("n1", Op::FailingOrder(3))]
+        })
+        .then_watch("The card is charged before shipping fails. Watch the saga go back and undo each step.")],
+        hints: &[
+            hint(
+                Predicate::Note("aborted"),
+                "The saga undid the order, last step first.",
+                "An undo step, such as the refund, is called a compensation. What if a step hangs?",
+            )
+            .with_actions(&[action("Make a payment hang", || vec![cmd::request("n1", Op::HangingOrder)])
+                .then_watch("Payment charges the card but never replies. The order service retries, then gives up.")]),
+            hint(
+                Predicate::Note("compensated"),
+                "No reply came, so the saga refunded the card to be safe.",
+                "A timeout means unknown, not failed. A saga compensates every step that may have run.",
+            )
+            .once(Predicate::figure_at_most(0, 0))
+            .leads_to("saga-explained"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(action("Place an order", || vec![cmd::request("n1", Op::Order)])),
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&EFFECTS), LensKind::Pane(&LOG)],
-    opening_lenses: &[LensKind::Pane(&EFFECTS), LensKind::Checks],
+    opening: OpeningInfo {
+        settings: &[("sagas", "10000"), ("timeout-ms", "50"), ("latency-ms", "16..19")],
+        speed: 0.05,
+        lenses: &[LensKind::Pane(&EFFECTS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: super::scenario::SCENARIO,
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&EFFECTS), LensKind::Pane(&LOG)],
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -178,7 +182,7 @@ impl Lab for SagaLab {
         request.unless_noted(|note| matches!(note, Note::Busy).then_some("too many sagas are open"))
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, 10_000, |_, timer| timer == Timer::NextOrder)
     }
 

@@ -3,6 +3,8 @@
 use lab::prelude::*;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("sagas", "10000"), ("timeout-ms", "120")],
+    speed: 0.05,
     infrastructure: &["n1"],
     aliases: &[("n1", "orchestrator|coordinator|saga")],
     traffic: &["sagas"],

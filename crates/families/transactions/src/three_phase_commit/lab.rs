@@ -26,45 +26,18 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "three-phase-commit",
     title: "Three-phase commit",
-    aliases: &["3pc", "non-blocking-commit"],
-    topics: &["distributed transactions", "non-blocking", "termination protocol", "network partition", "pre-commit"],
-    summary: "A pre-commit phase lets the banks finish a transfer after the coordinator crashes. A partition can split their decision.",
-    prompt: (
-        "Can the banks finish without a coordinator?",
-        "It stalls after the votes. Thanks to pre-commit, a crash won’t block the banks.",
-    ),
-    actions: &[action("Crash the coordinator", || vec![cmd::crash("n1")])],
-    hints: &[
-        hint(
-            Predicate::Note("took-over"),
-            "{who} times out and takes over.",
-            "It asks the other banks how far they got. This is the termination protocol.",
-        ),
-        hint(
-            Predicate::Note("aborted"),
-            "{who} aborts instead of blocking.",
-            "No bank had a pre-commit, so that is safe. What if the coordinator is only unreachable?",
-        )
-        .with_actions(&[action("Restart and pay again", || {
-            vec![cmd::set(Config::TRANSFER_EVERY_MS, 0), cmd::restart("n1"), alice_pays(5)]
-        })]),
-        hint(
-            Predicate::Note("stalled"),
-            "The banks have voted yes again.",
-            "Now cut Alice and Bob off from the rest, and let the coordinator continue.",
-        )
-        .with_actions(&[action("Partition the network", || vec![partition(), cmd::set(Config::STALL, false)])
-            .then_watch("Each side times out and decides without the other. Will they agree?")]),
-        hint(
-            Predicate::Note("aborted"),
-            "One side committed, and the other aborted.",
-            "A partition looks like a crash, so each side decided alone. Count the money in all banks.",
-        )
-        .once(Predicate::finding(lab::facts::DAMAGE))
-        .leads_to("half-committed"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(action("Alice pays Bob and Carol", || vec![alice_pays(5)])),
+    listing: ListingInfo {
+        summary: "A pre-commit phase lets the banks finish a transfer after the coordinator crashes. A partition can split their decision.",
+        topics: &[
+            "distributed transactions",
+            "non-blocking",
+            "termination protocol",
+            "network partition",
+            "pre-commit",
+        ],
+        aliases: &["3pc", "non-blocking-commit"],
+        ..BASE.listing
+    },
     variants: &[
         correct("Nodes may crash, but messages arrive on time, so a timeout always means a crash."),
         bug(Bugs::PARTITION),
@@ -78,32 +51,67 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    // The first transfer stalls after its votes, so that the reader's crash always comes at the moment that blocks 2PC.
-    opens_with: &[
-        ("participants", "3"),
-        ("latency-ms", "14..18"),
-        ("timeout-ms", "100"),
-        ("transfer-every-ms", "120"),
-        ("stall", "on"),
-    ],
-    // A short timeout lets a bank take over within seconds of playback. The latency must stay within a fifth of it.
-    plain_settings: &[("latency-ms", "10..12"), ("timeout-ms", "60")],
-    showcase: Showcase {
-        commands: || {
-            vec![
-                cmd::set(Config::PARTICIPANTS, 3).at_ms(0),
-                cmd::set(Config::TRANSFER_EVERY_MS, 0).at_ms(0),
-                cmd::set(Config::TIMEOUT_MS, 60).at_ms(0),
-                cmd::set(LATENCY, 10).at_ms(0),
-                alice_pays(10).at_ms(5),
-                // The pre-commits are in flight.
-                partition().at_ms(32),
-            ]
-        },
-        from_us: 0,
-        until_us: 135_000,
-        still_us: 135_000,
+    guide: GuideInfo {
+        prompt: (
+            "Can the banks finish without a coordinator?",
+            "It stalls after the votes. Thanks to pre-commit, a crash won’t block the banks.",
+        ),
+        actions: &[action("Crash the coordinator", || vec![cmd::crash("n1")])],
+        hints: &[
+            hint(
+                Predicate::Note("took-over"),
+                "{who} times out and takes over.",
+                "It asks the other banks how far they got. This is the termination protocol.",
+            ),
+            hint(
+                Predicate::Note("aborted"),
+                "{who} aborts instead of blocking.",
+                "No bank had a pre-commit, so that is safe. What if the coordinator is only unreachable?",
+            )
+            .with_actions(&[action("Restart and pay again", || {
+                vec![cmd::set(Config::TRANSFER_EVERY_MS, 0), cmd::restart("n1"), alice_pays(5)]
+            })]),
+            hint(
+                Predicate::Note("stalled"),
+                "The banks have voted yes again.",
+                "Now cut Alice and Bob off from the rest, and let the coordinator continue.",
+            )
+            .with_actions(&[action("Partition the network", || vec![partition(), cmd::set(Config::STALL, false)])
+                .then_watch("Each side times out and decides without the other. Will they agree?")]),
+            hint(
+                Predicate::Note("aborted"),
+                "One side committed, and the other aborted.",
+                "A partition looks like a crash, so each side decided alone. Count the money in all banks.",
+            )
+            .once(Predicate::finding(lab::facts::DAMAGE))
+            .leads_to("half-committed"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(action("Alice pays Bob and Carol", || vec![alice_pays(5)])),
+        ..BASE.guide
+    },
+    opening: OpeningInfo {
+        // The first transfer stalls after its votes, so that the reader's crash always comes at the moment that blocks 2PC.
+        // A short timeout lets a bank take over within seconds of playback. The latency must stay within a fifth of it.
+        settings: &[
+            ("participants", "3"),
+            ("latency-ms", "10..12"),
+            ("timeout-ms", "60"),
+            ("transfer-every-ms", "120"),
+            ("stall", "on"),
+        ],
+        ..BASE.opening
+    },
+    scenario: ScenarioInfo {
+        settings: &[
+            ("participants", "3"),
+            ("latency-ms", "14..18"),
+            ("timeout-ms", "100"),
+            ("transfer-every-ms", "120"),
+            ("stall", "off"),
+        ],
         speed: 0.02,
+        ..BASE.scenario
     },
     ..BASE
 };

@@ -23,56 +23,21 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "two-phase-commit",
     title: "Two-phase commit",
-    aliases: &["2pc", "atomic-commit"],
-    summary: "A transfer commits at every bank or at none. A bank that has voted yes holds its lock until it learns the decision.",
-    topics: &[
-        "distributed transactions",
-        "XA",
-        "blocking",
-        "Spanner",
-        "atomicity",
-        "coordinator",
-        "in doubt",
-        "prepare",
-    ],
-    prompt: (
-        "Money must move at both banks, or at neither.",
-        "So a coordinator collects their votes, then announces one decision.",
-    ),
-    actions: &[action("Alice pays Bob", || vec![cmd::set(Config::TRANSFER_EVERY_MS, 0), alice_pays_bob()])
-        .then_watch("Phase 1: each bank locks its account and votes. Phase 2: they all get the decision.")],
-    hints: &[
-        hint(
-            Predicate::Note("ended"),
-            "First the votes, then the decision: two-phase commit.",
-            "The money moves only if every vote is yes. What if the coordinator fails in between?",
-        )
-        .with_actions(&[action("Pay again, stop halfway", || vec![cmd::set(Config::STALL, true), alice_pays_bob()])
-            .then_watch("This time the coordinator stops after the votes, before it decides.")]),
-        hint(
-            Predicate::Note("stalled"),
-            "The banks have voted yes, and wait for the decision.",
-            "Each has locked its account and promised to obey. Can they finish on their own?",
-        )
-        .with_actions(&[action("Crash the coordinator", || vec![cmd::crash("n1")])]),
-        hint(
-            Predicate::Given("crash"),
-            "Without the coordinator, the banks are stuck.",
-            "For all they know, it may have decided either way. So their accounts stay locked.",
-        )
-        .with_actions(&[action("Restart it", || {
-            vec![cmd::set(Config::STALL, false), cmd::restart(cmd::TRIGGERING_NODE)]
-        })
-        .then_watch("The coordinator looks for a decision on its disk. Will it be commit or abort?")]),
-        hint(
-            Predicate::Note("ended"),
-            "It had saved no decision, so the transfer is aborted.",
-            "Two-phase commit never does half a transfer, but it blocks without its coordinator.",
-        )
-        .leads_to("two-phase-commit-explained"),
-    ],
-    purposes: PURPOSES,
-    workload: Some(action("Alice pays Bob", || vec![alice_pays_bob()])),
+    listing: ListingInfo {
+        summary: "A transfer commits at every bank or at none. A bank that has voted yes holds its lock until it learns the decision.",
+        topics: &[
+            "distributed transactions",
+            "XA",
+            "blocking",
+            "Spanner",
+            "atomicity",
+            "coordinator",
+            "in doubt",
+            "prepare",
+        ],
+        aliases: &["2pc", "atomic-commit"],
+        ..BASE.listing
+    },
     variants: &[
         correct(
             "Votes and decisions are logged before they are sent, and a participant that has voted yes never decides alone.",
@@ -91,28 +56,60 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
     ],
-    opens_with: &[("latency-ms", "14..18"), ("transfer-every-ms", "100")],
-    plain_settings: &[("participants", "3"), ("transfer-every-ms", "0")],
-    showcase: Showcase {
-        commands: || {
-            let transfer = Transfer { from: NodeId(1), to: vec![NodeId(2), NodeId(3)], amount: 10 };
-            let mut commands = vec![
-                cmd::set(Config::TRANSFER_EVERY_MS, 0).at_ms(900),
-                cmd::set(LATENCY, 10).at_ms(1_050),
-                cmd::set(Config::STALL, true).at_ms(1_050),
-                cmd::request("n1", transfer).at_ms(1_050),
-                cmd::crash("n1").at_ms(1_090),
-            ];
-            // On slow links, the questions to the coordinator outlast those that the banks ask each other.
-            commands.extend(["n2", "n3", "n4"].map(|bank| cmd::delay(bank, "n1", 80).at_ms(1_090)));
-            commands
-        },
-        from_us: 1_040_000,
-        until_us: 1_600_000,
-        still_us: 1_551_000,
-        speed: 0.05,
+    guide: GuideInfo {
+        prompt: (
+            "Money must move at both banks, or at neither.",
+            "So a coordinator collects their votes, then announces one decision.",
+        ),
+        actions: &[action("Alice pays Bob", || vec![cmd::set(Config::TRANSFER_EVERY_MS, 0), alice_pays_bob()])
+            .then_watch("Phase 1: each bank locks its account and votes. Phase 2: they all get the decision.")],
+        hints: &[
+            hint(
+                Predicate::Note("ended"),
+                "First the votes, then the decision: two-phase commit.",
+                "The money moves only if every vote is yes. What if the coordinator fails in between?",
+            )
+            .with_actions(&[action("Pay again, stop halfway", || {
+                vec![cmd::set(Config::STALL, true), alice_pays_bob()]
+            })
+            .then_watch("This time the coordinator stops after the votes, before it decides.")]),
+            hint(
+                Predicate::Note("stalled"),
+                "The banks have voted yes, and wait for the decision.",
+                "Each has locked its account and promised to obey. Can they finish on their own?",
+            )
+            .with_actions(&[action("Crash the coordinator", || vec![cmd::crash("n1")])]),
+            hint(
+                Predicate::Given("crash"),
+                "Without the coordinator, the banks are stuck.",
+                "For all they know, it may have decided either way. So their accounts stay locked.",
+            )
+            .with_actions(&[action("Restart it", || {
+                vec![cmd::set(Config::STALL, false), cmd::restart(cmd::TRIGGERING_NODE)]
+            })
+            .then_watch("The coordinator looks for a decision on its disk. Will it be commit or abort?")]),
+            hint(
+                Predicate::Note("ended"),
+                "It had saved no decision, so the transfer is aborted.",
+                "Two-phase commit never does half a transfer, but it blocks without its coordinator.",
+            )
+            .leads_to("two-phase-commit-explained"),
+        ],
+        purposes: PURPOSES,
+        workload: Some(action("Alice pays Bob", || vec![alice_pays_bob()])),
+        holds_back: &[("transfer-every-ms", "100")],
+        ..BASE.guide
     },
-    background_work: Some((TERMINATION, "A transfer is stuck")),
+    opening: OpeningInfo {
+        settings: &[("latency-ms", "14..18"), ("transfer-every-ms", "0"), ("participants", "3")],
+        ..BASE.opening
+    },
+    scenario: ScenarioInfo {
+        settings: &[("latency-ms", "14..18"), ("transfer-every-ms", "100"), ("stall", "off")],
+        speed: 0.02,
+        ..BASE.scenario
+    },
+    capabilities: Capabilities { background_work: Some((TERMINATION, "A transfer is stuck")), ..BASE.capabilities },
     ..BASE
 };
 

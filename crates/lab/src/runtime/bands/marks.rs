@@ -40,6 +40,23 @@ pub struct Button {
     pub commands: Vec<Command<Value>>,
 }
 
+impl Button {
+    /// Whether the commands of an instant are its own. A run leaves out a `set` that changes nothing, so those may be missing
+    /// beside a request or a fault.
+    fn has_given(&self, moment: &[Stamped<Value>]) -> bool {
+        let is_set = |command: &Command<Value>| matches!(command, Command::Set { .. });
+        let may_lack_sets = !self.commands.iter().all(is_set);
+
+        let mut given = moment.iter().map(|stamped| &stamped.command).peekable();
+        for command in &self.commands {
+            if given.next_if_eq(&command).is_none() && !(may_lack_sets && is_set(command)) {
+                return false;
+            }
+        }
+        given.next().is_none()
+    }
+}
+
 /// Builds the timeline marks for a branch's commands. `steps` holds the steps of the applied commands. The commands of one of the
 /// `buttons` share a mark with its label.
 pub fn command_marks(
@@ -54,7 +71,7 @@ pub fn command_marks(
         let mut own = marks_by_action(moment, steps.get(start..).unwrap_or_default(), &words);
         start += moment.len();
 
-        let button = buttons.iter().find(|button| button.commands.iter().eq(moment.iter().map(|it| &it.command)));
+        let button = buttons.iter().find(|button| button.has_given(moment));
         if let Some(button) = button {
             let kind =
                 own.iter().map(|mark| mark.kind).find(|&kind| kind != MarkKind::Request).unwrap_or(MarkKind::Request);

@@ -51,10 +51,10 @@ impl<L: Lab> Observers<L> {
     pub(super) fn new(run: RunConfig<'_>, setup: &Setup<L>) -> Self {
         // Hints describe the correct variant without sites, so other runs get none.
         let has_hints = run.variant.kind == VariantKind::Correct && run.sites().is_empty();
-        let hints = if has_hints { run.info.hints } else { &[] };
+        let hints = if has_hints { run.info.guide.hints } else { &[] };
         Self {
-            checks: Checks::new(run.info, setup.oracle.clone(), setup.names.clone(), &setup.config, &setup.cluster),
-            tracker: Tracker::new(Progress::new(run.info.actions, hints, setup.fault_model.servers)),
+            checks: Checks::new(run, setup.oracle.clone(), setup.names.clone(), &setup.config, &setup.cluster),
+            tracker: Tracker::new(Progress::new(run.info.guide.actions, hints, setup.fault_model.servers)),
             model: L::scene_model(run),
             info: run.info,
             names: Rc::new(Names::from(setup.names.clone())),
@@ -172,7 +172,7 @@ impl<L: Lab> Observer<L::Protocol> for Observers<L> {
 
         self.checks.observe(record, world);
         self.tracker.role = self.checks.distances().role();
-        self.tracker.observe_adherence(record, world, self.info, &self.names);
+        self.tracker.observe_adherence(record, world, self.info, &self.names, &self.checks);
         self.tracker.observe(record, world);
         self.model.observe(record, self.checks.context(world, &self.names));
         self.follow_request(record, world);

@@ -100,7 +100,7 @@ pub fn seed<L: Lab>(run: RunConfig<'_>, seed: u64, options: SeedOptions<'_>) -> 
     let SweepPlan { commands: mut plan, horizon_us } =
         fault_model.sweep_plan_with_lasting_faults(seed, &Cluster::of(&names), requests, detection_us);
 
-    let checks = Checks::<L>::new(run.info, oracle, names, &config, &cluster).for_sweep(observed == Observed::All);
+    let checks = Checks::<L>::new(run, oracle, names, &config, &cluster).for_sweep(observed == Observed::All);
     let mut is_cut_short = false;
     let result = run_seed_while(seed, config, cluster, checks, &mut plan, horizon_us, |world: &World<_>| {
         is_cut_short = world.step_count() >= steps_max || world.queue_len() >= pending_events_max;

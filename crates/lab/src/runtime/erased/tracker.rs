@@ -17,6 +17,7 @@ use crate::info::predicate::{FactSource, Leaders, Predicate};
 use crate::input::names::Names;
 use crate::runtime::adherence::{Adherence, Situation};
 use crate::runtime::bands::Spans;
+use crate::runtime::checks::Checks;
 
 use super::losses::{ARRIVED_PPM, Losses, Lost};
 
@@ -84,6 +85,7 @@ impl<L: Lab> Tracker<L> {
         world: &World<L::Protocol>,
         info: &LabInfo,
         names: &Names,
+        checks: &Checks<L>,
     ) {
         let Event::Command(command) = &record.event else { return };
         // Dragging a node contradicts no hint.
@@ -103,7 +105,7 @@ impl<L: Lab> Tracker<L> {
                 net.would_change(
                     command,
                     |node| world.disk_mode(node),
-                    |key, value| world.would_set(key, value),
+                    |key, value| checks.would_set(world, key, value),
                     |manual| world.would_apply_manual(manual),
                 )
             },

@@ -66,7 +66,7 @@ pub(crate) fn open<L: Lab>(run: RunConfig<'_>, seed: u64, commands: &[Stamped<Va
     let observers = Observers::new(run, &setup);
     let has_been_manual = commands.iter().any(|stamped| matches!(stamped.command, Command::Manual(_)));
     let timeline = Timeline::new(seed, setup.config, setup.cluster, observers, commands);
-    let opening_us = L::opening_us(timeline.world());
+    let opening_us = L::opening_us(timeline.observer().checks.context(timeline.world(), &names));
 
     let core = TypedCore::<L> {
         timeline,
@@ -229,7 +229,7 @@ impl<L: Lab> Core for TypedCore<L> {
     }
 
     fn would_set(&self, key: ParamKey, value: (u64, u64)) -> bool {
-        self.timeline.world().would_set(key, value)
+        self.checks().would_set(self.timeline.world(), key, value)
     }
 
     fn latest_setting(&self, key: ParamKey) -> Option<(u64, u64)> {
@@ -301,7 +301,7 @@ impl<L: Lab> Core for TypedCore<L> {
 
     fn damage(&self, names: &Names) -> Damage {
         let lost_writes = self.checks().lost_writes(self.timeline.world()).unwrap_or(0);
-        let background_work = self.timeline.observer().info.background_work.as_ref();
+        let background_work = self.timeline.observer().info.capabilities.background_work.as_ref();
         let held_up = background_work.and_then(|(property, text)| Some((*text, self.suspension(property)?)));
 
         // The ledger cannot tell this before the first request.
@@ -488,7 +488,7 @@ impl<L: Lab> Core for TypedCore<L> {
             client: self.checks().client_state(node, self.timeline.world()),
             peers,
             purpose: purpose.map(|purpose| purpose.text),
-            forgets: info.forgets_on_restart,
+            forgets: info.capabilities.forgets_on_restart,
         };
         sources.explain()
     }

@@ -55,10 +55,10 @@ fn the_guide_has_one_caption_about_something_on_the_stage() {
             })
         };
         // A step may need both of its buttons.
-        for _ in 0..=2 * entry.info.hints.len() {
+        for _ in 0..=2 * entry.info.guide.hints.len() {
             watch(&mut page, 4_000.0, &|_| false);
             let reached = page.session().goal().done.len();
-            if reached == entry.info.hints.len() {
+            if reached == entry.info.guide.hints.len() {
                 break;
             }
             let is_pressed = page.press();
@@ -66,7 +66,7 @@ fn the_guide_has_one_caption_about_something_on_the_stage() {
             watch(&mut page, 20_000.0, &|page| page.session().goal().done.len() > reached);
         }
         if page.session().run_as_opened().variant.kind == VariantKind::Correct {
-            assert_eq!(page.session().goal().done.len(), entry.info.hints.len(), "{}", entry.info.id);
+            assert_eq!(page.session().goal().done.len(), entry.info.guide.hints.len(), "{}", entry.info.id);
         }
     }
 }
@@ -113,6 +113,6 @@ fn an_opening_question_stays_and_its_run_does_not_race_ahead() {
             !is_open
         });
         let played_ms = (page.session().time_us() - start_us) as f64 / 1e3;
-        assert!(played_ms <= 2.0 * entry.info.speed * viewed_ms, "{}: {played_ms} ms", entry.info.id);
+        assert!(played_ms <= 2.0 * entry.info.opening.speed * viewed_ms, "{}: {played_ms} ms", entry.info.id);
     }
 }

@@ -60,7 +60,7 @@ fn a_slow_service_gets_a_timeout_and_a_fallback_before_the_pool_fills() {
 fn timeouts_and_fallbacks_reaches_the_end_of_its_guide_with_a_short_timeout() {
     for pause_ms in [100, 20_000] {
         let mut page = Page::of_lab(entry("timeouts-and-fallbacks"));
-        for done in 1..=page.session().run().entry.info.hints.len() {
+        for done in 1..=page.session().run().entry.info.guide.hints.len() {
             page.watch(f64::from(pause_ms), |_| false);
             page.watch(10_000.0, |it| it.caption().source == CaptionSource::Guide);
             assert!(page.press());

@@ -79,7 +79,7 @@ impl Page {
 
     /// Keeps to the lab's own speed, at which the results on the way to the main one are shown too.
     fn unhurried(mut self) -> Self {
-        let speed = self.session().run_as_opened().entry.info.speed;
+        let speed = self.session().run_as_opened().entry.info.opening.speed;
         self.send(Event::SetSpeed(Some(speed)));
         self
     }

@@ -89,7 +89,7 @@ fn problems(entry: &'static Entry) -> Vec<String> {
         }
     }
 
-    for purpose in info.purposes {
+    for purpose in info.guide.purposes {
         check_words(purpose, &mut problems);
         if matches!(purpose.part, LabPart::Setting(key) if info.params.iter().all(|param| param.key != key)) {
             problems.push(format!("there is no {:?}", purpose.part));

@@ -1,7 +1,7 @@
 //! Tests of what the stage shows at the key moments, and of its layout.
 
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, message_labels, save, still, title, values};
+use testkit::scene::{bug_run, callout_title, check, key_moment, message_labels, save, title, values};
 
 use super::*;
 use crate::lease_election::{ENTRY, Op};
@@ -92,8 +92,8 @@ fn other_ways_to_lose_a_leader_have_their_callouts() {
 }
 
 #[test]
-fn the_showcase_shows_the_rejection() {
-    let session = still(&ENTRY);
+fn the_key_moment_shows_the_rejection() {
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert!(message_labels(&session).contains(&"rejected: 1 < 2".to_owned()));
     assert_eq!(callout_title(&session), "Server A’s stale write is rejected.");
@@ -101,7 +101,7 @@ fn the_showcase_shows_the_rejection() {
 
 #[test]
 fn the_first_button_gives_a_takeover_within_ten_seconds_whenever_it_is_pressed() {
-    let patience_ms = (10_000.0 * ENTRY.info.speed) as u64;
+    let patience_ms = (10_000.0 * ENTRY.info.opening.speed) as u64;
     let opening_ms = opening().session_at_ms(0).opening_us() / 1_000;
     for pressed_ms in (opening_ms..3_000).step_by(110) {
         let session = opening().at_ms(pressed_ms, cmd::pause("n1")).session_at_ms(pressed_ms + patience_ms);

@@ -6,9 +6,10 @@ use super::state::{AcceptorState, ProposerState};
 use crate::paxos::Node;
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
+    settings: &[("duel", "off"), ("backoff", "on")],
+    speed: 0.015,
     named: "n",
     aliases: &[("p1", "proposer|p1"), ("p2", "proposer|p2")],
-    settings: &[("duel", "off"), ("backoff", "on")],
     store: Some(Store::new("propose", "", &["Value"])),
     nouns: "value|proposal",
     events: &[

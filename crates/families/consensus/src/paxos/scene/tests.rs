@@ -1,7 +1,7 @@
 //! The stage at the key moments, and its layout under every kind of run.
 
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, message_labels, save, scene, values,
 };
 
 use super::*;
@@ -14,8 +14,8 @@ fn log(scene: &Scene, owner: usize) -> Vec<&str> {
 }
 
 #[test]
-fn the_showcase_ends_in_a_livelock() {
-    let session = still(&ENTRY);
+fn the_key_moment_ends_in_a_livelock() {
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_id(&session), "livelock");
     assert!(message_labels(&session).contains(&"no".to_owned()));

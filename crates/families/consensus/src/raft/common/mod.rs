@@ -40,7 +40,8 @@ pub use sites::SITES;
 pub const SPEED: f64 = 0.05;
 
 /// How long callouts last in the scene, and the time window that its headlines cover.
-const PACE: lab::prelude::Pace = lab::prelude::Pace::of(&LabInfo { speed: SPEED, ..LabInfo::BASE });
+const PACE: lab::prelude::Pace =
+    lab::prelude::Pace::of(&LabInfo { opening: OpeningInfo { speed: SPEED, ..OpeningInfo::DEFAULT }, ..LabInfo::BASE });
 
 /// The correct variant, which follows the paper.
 pub const CORRECT: VariantInfo =
@@ -131,7 +132,7 @@ impl Lab for RaftLab {
         }
     }
 
-    fn opening_us(world: &World<Raft>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Election)
     }
 

@@ -5,7 +5,8 @@ use lab::prelude::{CellState, Mark};
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, press_first_button, save, scene, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, press_first_button, save, scene,
+    values,
 };
 
 use super::super::{Config, ENTRY};
@@ -41,7 +42,7 @@ fn replicas_that_apply_the_same_log_show_the_same_state() {
 
 #[test]
 fn the_tapes_turn_red_from_the_first_clock_read() {
-    let session = still(&ENTRY);
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_id(&session), "diverged");
     assert_eq!(headline_values(&session), ["3", "0"]);
@@ -52,7 +53,7 @@ fn the_tapes_turn_red_from_the_first_clock_read() {
 
 #[test]
 fn the_first_button_forks_the_replicas_within_ten_seconds_of_playback() {
-    let wait_ms = (10_000.0 * ENTRY.info.speed) as u64;
+    let wait_ms = (10_000.0 * ENTRY.info.opening.speed) as u64;
     for time_ms in (80..1_400).step_by(110) {
         let scenario = opening().at_ms(time_ms, cmd::set(Config::LOCAL_CLOCK, true));
         assert_eq!(callout_id(&scenario.session_at_ms(time_ms + wait_ms)), "diverged");

@@ -75,8 +75,8 @@ impl Lab for ForgetfulLab {
         TalkLab::metrics(&oracle.0, ledger, now_us)
     }
 
-    fn opening_us(world: &World<Node>) -> u64 {
-        TalkLab::opening_us(world)
+    fn opening_us(LabContext { world, oracle, ledger, names, display }: LabContext<'_, Self>) -> u64 {
+        TalkLab::opening_us(LabContext { world, oracle: &oracle.0, ledger, names, display })
     }
 }
 

@@ -8,6 +8,7 @@ use super::super::words::author_hue;
 use super::super::{Replica, Type};
 use super::callout::Problem;
 use super::{first_chars, letter_id};
+use crate::crdt::lab::{CrdtLab, LARGE_VALUES};
 
 const CELL_CHARS: usize = 4;
 const TEXT_LABEL: &str = "Words, colored by author";
@@ -33,10 +34,11 @@ fn authored(text: &str, author: NodeId) -> Cell {
     Cell::new(first_chars(text, CELL_CHARS), author_hue(author))
 }
 
-pub(super) fn contents(node: NodeId, replica: &Replica, world: &World<Replica>, oracle: &CrdtOracle) -> Contents {
+pub(super) fn contents(node: NodeId, replica: &Replica, context: LabContext<'_, CrdtLab>) -> Contents {
+    let LabContext { world, oracle, display, .. } = context;
     let (config, state) = (world.config(), &*replica.state);
     match config.shown {
-        Type::Text => text(node, replica, world),
+        Type::Text => text(node, replica, world, display),
         Type::Counter if state.total.stamp != Default::default() => total(state, oracle),
         Type::Counter => shares(state, world),
         Type::Set if !state.plain.is_empty() => untagged_items(state, oracle),
@@ -49,7 +51,7 @@ pub(super) fn contents(node: NodeId, replica: &Replica, world: &World<Replica>, 
 }
 
 /// The words of the text. A word that is long or has several authors takes several cells.
-fn text(node: NodeId, replica: &Replica, world: &World<Replica>) -> Contents {
+fn text(node: NodeId, replica: &Replica, world: &World<Replica>, display: &DisplayOptions) -> Contents {
     let mut cells: Vec<Cell> = Vec::new();
     let mut first_ids = Vec::new();
     let mut word_author = None;
@@ -69,7 +71,7 @@ fn text(node: NodeId, replica: &Replica, world: &World<Replica>) -> Contents {
         }
         word_author = Some(letter.id.node);
     }
-    if world.config().large_values {
+    if display.is_on(&LARGE_VALUES) {
         for (cell, id) in cells.iter_mut().zip(first_ids) {
             cell.text = format!("{} {}", cell.text, letter_id(id.time, id.node));
         }

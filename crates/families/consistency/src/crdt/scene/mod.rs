@@ -12,6 +12,7 @@ use sim::{Map, cell};
 
 use self::cells::{Contents, short_number};
 use super::lab::CrdtLab;
+use super::lab::LARGE_VALUES;
 use super::words::{author_hue, person};
 use super::{Cell as DiskCell, Msg, Note, Op, Replica, Timer, Type};
 use crate::crdt::lab::PACE;
@@ -222,7 +223,8 @@ impl SceneModel<CrdtLab> for CrdtScene {
         Identity::new(person(node), NodeKind::Client)
     }
 
-    fn scene(&self, LabContext { world, oracle, .. }: LabContext<'_, CrdtLab>) -> Scene {
+    fn scene(&self, context: LabContext<'_, CrdtLab>) -> Scene {
+        let LabContext { world, .. } = context;
         let of = world.config().shown;
         let replicas: Vec<Replica> = world.node_ids().map(|node| snapshot(world, node)).collect();
         let all = all_updates(&replicas, of);
@@ -238,11 +240,11 @@ impl SceneModel<CrdtLab> for CrdtScene {
         let values: Vec<_> = world.node_ids().map(|node| world.node(node).map(|replica| replica.value(of))).collect();
         let hues = hues(&values);
         for (index, (node, replica)) in world.node_ids().zip(&replicas).enumerate() {
-            let Contents { label, mut cells, problem } = cells::contents(node, replica, world, oracle);
+            let Contents { label, mut cells, problem } = cells::contents(node, replica, context);
             let is_wrong = problem.as_ref().is_some_and(callout::Problem::is_wrong);
             let card = self.card(world, node, replica, &all, is_wrong);
             let mut card = Card { hue: hues[index], remark: values[index].as_deref().map(shortened), ..card };
-            if world.config().large_values {
+            if context.display.is_on(&LARGE_VALUES) {
                 card.rows.clear();
                 // In one tier, the lists stand side by side on a wide stage, and below each other on a narrow one.
                 card.tier = 0;
@@ -270,8 +272,9 @@ impl SceneModel<CrdtLab> for CrdtScene {
         scene
     }
 
-    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, CrdtLab>) -> Option<Finding> {
-        let problem = |node| Some(cells::contents(node, world.node(node)?, world, oracle).problem?.finding(node));
+    fn callout(&self, context: LabContext<'_, CrdtLab>) -> Option<Finding> {
+        let world = context.world;
+        let problem = |node| Some(cells::contents(node, world.node(node)?, context).problem?.finding(node));
         world.node_ids().find_map(problem).or_else(|| callout::progress(world, self.merged_at))
     }
 

@@ -6,8 +6,8 @@ use session::Session;
 use sim::NodeId;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, step_to_callout,
-    still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, message_labels, save, scene,
+    step_to_callout, values,
 };
 
 use crate::crdt::lab::CrdtLab;
@@ -15,7 +15,7 @@ use crate::crdt::words::author_hue;
 use crate::crdt::{ENTRY, Op};
 
 fn idle(settings: &str) -> Scenario<CrdtLab> {
-    Scenario::opening(&ENTRY).set(settings)
+    Scenario::of_story(&ENTRY).set(settings)
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn cells(session: &Session, node: usize) -> Vec<String> {
 
 #[test]
 fn the_first_button_merges_two_words_at_every_replica() {
-    let commands = (ENTRY.info.actions[0].commands)().into_iter().map(|command| command.at_ms(3_000));
+    let commands = (ENTRY.info.guide.actions[0].commands)().into_iter().map(|command| command.at_ms(3_000));
     let session = idle("").commands(commands).session_at_ms(5_000);
     assert_eq!([0, 1, 2].map(|node| cells(&session, node)), [["eggs", "milk"]; 3]);
 }
@@ -92,7 +92,7 @@ fn a_run_with_generated_edits_opens_with_a_word_on_its_way() {
 
 #[test]
 fn the_merged_text_keeps_the_colors_of_its_authors() {
-    let session = still(&ENTRY);
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_id(&session), "converged");
     for node in 0..3 {

@@ -48,36 +48,13 @@ static INFO: LabInfo = LabInfo {
     id: "own-system",
     revision: 2,
     title: "Build your own system",
-    aliases: &["system-design"],
-    family: "Your own",
-    summary: "Draw your architecture, send requests through it, break it and fix it.",
-    topics: &["architecture", "microservices", "SLO"],
-    prompt: (
-        "Draw a system, then test it with faults.",
-        "This shop is an example. Can slow payments stop its browsing?",
-    ),
-    actions: &[action("Slow down Payments", || vec![cmd::request(PAYMENTS, Op::Slow(3_000))])
-        .then_watch("Each payment now takes 3 s, and holds one of the shop’s workers.")],
-    hints: &[
-        hint(
-            Predicate::Note("overloaded"),
-            "The shop now turns browsers away too.",
-            "It has no free worker, because most wait for Payments. Let only a few of them do that.",
-        )
-        .once(Predicate::figure_at_most(0, 80))
-        .expecting_violation()
-        .with_actions(&[action("Limit its calls", || vec![cmd::set(Config::SERVICE_LIMIT, 6)])
-            .then_watch("Each replica now lets only 6 workers wait for Payments. Watch the others come free.")]),
-        hint(
-            Predicate::Given("service-limit"),
-            "Browsing works again, although Payments is slow.",
-            "That limit is a bulkhead. Now build your own: add a component, or click one to edit it.",
-        )
-        .once(Predicate::figure_at_least(0, 88))
-        .expecting_violation()
-        .leads_to("grow-a-shop"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Your own",
+        summary: "Draw your architecture, send requests through it, break it and fix it.",
+        topics: &["architecture", "microservices", "SLO"],
+        aliases: &["system-design"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         VariantInfo { title: "Shop", ..correct("A shop with a cache, a payment provider and a queue.") },
         example("monolith", "One service", "One service and a database. Crash either, and every request hangs."),
@@ -147,28 +124,59 @@ static INFO: LabInfo = LabInfo {
             .for_any_node()
             .sent_to(&["c"]),
     ],
-    scenario: ScenarioInfo { states: &[("overloaded|out of workers", "overloaded")], ..ScenarioInfo::DEFAULT },
     metrics: SystemMetrics::IDS,
-    speed: 0.5,
-    showcase: Showcase {
-        commands: || vec![cmd::request(PAYMENTS, Op::Slow(3_000)).at_ms(1_000)],
-        from_us: 1_000_000,
-        until_us: 4_000_000,
-        still_us: 3_800_000,
-        speed: 0.5,
+    guide: GuideInfo {
+        prompt: (
+            "Draw a system, then test it with faults.",
+            "This shop is an example. Can slow payments stop its browsing?",
+        ),
+        actions: &[action("Slow down Payments", || vec![cmd::request(PAYMENTS, Op::Slow(3_000))])
+            .then_watch("Each payment now takes 3 s, and holds one of the shop’s workers.")],
+        hints: &[
+            hint(
+                Predicate::Note("overloaded"),
+                "The shop now turns browsers away too.",
+                "It has no free worker, because most wait for Payments. Let only a few of them do that.",
+            )
+            .once(Predicate::figure_at_most(0, 80))
+            .expecting_violation()
+            .with_actions(&[action("Limit its calls", || vec![cmd::set(Config::SERVICE_LIMIT, 6)])
+                .then_watch("Each replica now lets only 6 workers wait for Payments. Watch the others come free.")]),
+            hint(
+                Predicate::Given("service-limit"),
+                "Browsing works again, although Payments is slow.",
+                "That limit is a bulkhead. Now build your own: add a component, or click one to edit it.",
+            )
+            .once(Predicate::figure_at_least(0, 88))
+            .expecting_violation()
+            .leads_to("grow-a-shop"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: &[
-        LensKind::System,
-        LensKind::Pane(&COMPONENTS),
-        LensKind::Checks,
-        LensKind::Metrics,
-        LensKind::Inspector,
-        LensKind::SpaceTime,
-        LensKind::Wire,
-        LensKind::Story,
-    ],
-    opening_lenses: &[LensKind::System, LensKind::Pane(&COMPONENTS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        speed: 0.5,
+        lenses: &[LensKind::System, LensKind::Pane(&COMPONENTS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        speed: 0.5,
+        states: &[("overloaded|out of workers", "overloaded")],
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities {
+        lenses: &[
+            LensKind::System,
+            LensKind::Pane(&COMPONENTS),
+            LensKind::Checks,
+            LensKind::Metrics,
+            LensKind::Inspector,
+            LensKind::SpaceTime,
+            LensKind::Wire,
+            LensKind::Story,
+        ],
+        ..Capabilities::DEFAULT
+    },
 };
 
 pub(super) struct SystemLab;

@@ -4,7 +4,7 @@ use lab::cmd;
 use serde_json::json;
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{callout_id, problems, save, scene, step_to_callout, still};
+use testkit::scene::{callout_id, key_moment, problems, save, scene, step_to_callout};
 
 use super::{CqrsLab, ENTRY, Op};
 
@@ -139,7 +139,7 @@ fn the_buttons_on_the_board_lead_through_the_callouts() {
         session.advance(session.time_us() + after_ms * 1_000, u32::MAX);
         assert_eq!(callout_id(&session), id);
     }
-    assert_eq!(callout_id(&still(&ENTRY)), steps[0].2);
+    assert_eq!(callout_id(&key_moment(&ENTRY)), steps[0].2);
     assert_eq!(callout_id(&deposit().session_at_ms(2_000)), "fresh-read");
 }
 

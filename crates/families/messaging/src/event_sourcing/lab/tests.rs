@@ -30,8 +30,8 @@ fn race(bank: Bank, at_ms: u64) -> Bank {
     bank.commands(["c1", "c2"].map(|client| cmd::request(client, Op::Withdraw(100)).at_ms(at_ms)))
 }
 
-fn opening() -> Bank {
-    Scenario::opening(&ENTRY)
+fn watched() -> Bank {
+    Scenario::of_story(&ENTRY)
 }
 
 #[test]
@@ -104,7 +104,7 @@ fn a_full_disk_holds_a_bounded_number_of_responses() {
 
 #[test]
 fn bad_operations_leave_the_run_unchanged() {
-    let mut session = opening().session_at_ms(1_000);
+    let mut session = watched().session_at_ms(1_000);
     let digest = session.state_hash();
     for op in [json!({"deposit": 0}), json!({"withdraw": -5}), json!({"read-at": "x"}), json!("close")] {
         assert!(session.apply(&json!({"do": "request", "node": "c1", "op": op})).is_err(), "{op}");
@@ -115,7 +115,7 @@ fn bad_operations_leave_the_run_unchanged() {
 
 #[test]
 fn dragging_the_cursor_reads_the_past() {
-    let mut session = opening().session_at_ms(500);
+    let mut session = watched().session_at_ms(500);
     let BoardEffect::Commands(commands) = session.board_effect(0, 3).unwrap() else { panic!("the run restarts") };
     session.execute(&commands[0]).unwrap();
     session.advance(800_000, u32::MAX);
@@ -141,7 +141,7 @@ fn the_guide_appends_an_event_rejects_a_double_spend_and_reads_the_past() {
 
 #[test]
 fn only_a_conflict_on_the_shown_account_advances_its_hint() {
-    assert_eq!(ENTRY.info.hints[1].when, Predicate::Note("conflict"));
+    assert_eq!(ENTRY.info.guide.hints[1].when, Predicate::Note("conflict"));
     let id = CommandId { client: NodeId(3), incarnation: 0, number: 0 };
     for (account, name) in [(ACCOUNT, "conflict"), (ACCOUNT + 1, "conflict-elsewhere")] {
         let append = Append { id, account, expected: Some(0), change: Change::Opened };
@@ -154,12 +154,12 @@ fn only_a_conflict_on_the_shown_account_advances_its_hint() {
 
 #[test]
 fn the_scene_fits() {
-    save(&race(opening(), 500).session_at_ms(870), "key");
-    save(&race(opening(), 500).variant("check-then-append").session_at_ms(950), "overdraft");
+    save(&race(watched(), 500).session_at_ms(870), "key");
+    save(&race(watched(), 500).variant("check-then-append").session_at_ms(950), "overdraft");
     save(&Bank::new(&ENTRY).variant("global-version").session_at_ms(4_015), "gaps");
-    save(&opening().at_ms(500, cmd::request("c1", Op::ReadAt(3))).session_at_ms(800), "read");
+    save(&watched().at_ms(500, cmd::request("c1", Op::ReadAt(3))).session_at_ms(800), "read");
     let bugs = ENTRY.info.variants[1..].iter().map(|it| Bank::new(&ENTRY).variant(it.id));
-    for bank in bugs.chain([race(opening(), 500), quiet("clients=1"), race(quiet("history=4000"), 500)]) {
+    for bank in bugs.chain([race(watched(), 500), quiet("clients=1"), race(quiet("history=4000"), 500)]) {
         let problems = problems(&mut bank.session_at_ms(0), 3_100_000, 11);
         assert!(problems.is_empty(), "{problems:#?}");
     }
@@ -191,6 +191,6 @@ fn removing_the_store_loses_its_events() {
 #[test]
 fn a_conflict_stays_in_the_headline_while_nothing_else_happens() {
     let withdrawals = ["c1", "c2"].map(|client| cmd::request(client, Op::Withdraw(100)).at_ms(500));
-    let session = Scenario::<BankLab>::opening(&ENTRY).commands(withdrawals).session_at_ms(10_000);
+    let session = Scenario::<BankLab>::of_story(&ENTRY).commands(withdrawals).session_at_ms(10_000);
     assert_eq!(headline_values(&session), ["20", "1"]);
 }

@@ -5,6 +5,7 @@ use lab::prelude::*;
 
 use super::board::{commit_cursor, strip};
 use super::{Context, PubSubScene, is_shared};
+use crate::pub_sub::lab::SHOW_OFFSETS;
 use crate::pub_sub::messages::Record as Order;
 use crate::pub_sub::oracle::{Progress, PubSubOracle, Subscriber};
 use crate::pub_sub::words::SUBSCRIBERS;
@@ -20,10 +21,10 @@ const COLUMNS: usize = 4;
 const STRIPS_MAX: u32 = 2;
 
 /// Whether the settings ask for this picture, and have nothing that it cannot show.
-pub(in crate::pub_sub) const fn is_shown(config: &Config) -> bool {
+pub(in crate::pub_sub) fn is_shown(config: &Config, display: &DisplayOptions) -> bool {
     let has_one_log = config.topics == 1 && config.partitions == 1 && !config.is_replicated();
     // The basic setup commits every order, so one marker tells how far a subscriber has come.
-    has_one_log && config.consumers == 1 && (!config.offsets || config.basic)
+    has_one_log && config.consumers == 1 && (!display.is_on(&SHOW_OFFSETS) || config.basic)
 }
 
 /// The shop's number for an order. It starts at 1 again after a crash.
@@ -56,10 +57,10 @@ pub(super) fn label(msg: &Msg) -> Option<MessageLabel> {
 }
 
 /// Adds the board and the wires to a scene that has its cards.
-pub(super) fn add(model: &PubSubScene, LabContext { world, oracle, .. }: Context<'_>, scene: &mut Scene) {
+pub(super) fn add(model: &PubSubScene, LabContext { world, oracle, display, .. }: Context<'_>, scene: &mut Scene) {
     let empty = Log::default();
     let log = oracle.durability.logs.get(&TOPIC).unwrap_or(&empty);
-    let markers = if world.config().offsets { offset_markers(model, log, oracle) } else { Vec::new() };
+    let markers = if display.is_on(&SHOW_OFFSETS) { offset_markers(model, log, oracle) } else { Vec::new() };
     scene.board.push(topic(log, markers));
     scene.cards.iter_mut().for_each(|card| card.rows.clear());
     for (index, (id, subscriber)) in model.config.consumer_ids().zip(&oracle.subscribers).enumerate() {

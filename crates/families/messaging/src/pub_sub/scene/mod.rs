@@ -7,6 +7,7 @@ pub(super) mod fan_out;
 
 use lab::prelude::*;
 
+use super::lab::SHOW_OFFSETS;
 use super::lab::{PACE, PubSubLab, publish_order};
 use super::messages::Leadership;
 use super::oracle::PubSubMetrics;
@@ -60,13 +61,14 @@ fn is_shared(world: &World<Node>) -> bool {
 }
 
 impl PubSubScene {
-    pub fn new(settings: Config) -> Self {
+    pub fn new(run: RunConfig<'_>) -> Self {
+        let settings: Config = run.config();
         let rewindable_groups = settings.groups;
         let config = settings.with_basic_setup();
         Self {
             rewindable_groups,
             leadership: Leadership::initial(&config),
-            is_fan_out: fan_out::is_shown(&config),
+            is_fan_out: fan_out::is_shown(&config, &DisplayOptions::of(run)),
             config,
             metrics: PubSubMetrics::default(),
             published: Level::new(PACE.window_us),
@@ -116,7 +118,7 @@ impl PubSubScene {
 }
 
 impl SceneModel<PubSubLab> for PubSubScene {
-    fn observe(&mut self, record: &Record<Node>, LabContext { world, oracle, .. }: Context<'_>) {
+    fn observe(&mut self, record: &Record<Node>, LabContext { world, oracle, display, .. }: Context<'_>) {
         let (at_us, metrics) = (record.time_us, oracle.metrics());
         let before = std::mem::replace(&mut self.metrics, metrics);
         if let Some(controller) = world.node(self.config.coordinator()).and_then(Node::controller)
@@ -124,7 +126,7 @@ impl SceneModel<PubSubLab> for PubSubScene {
         {
             self.leadership = controller.leadership.clone();
         }
-        self.is_fan_out = fan_out::is_shown(world.config());
+        self.is_fan_out = fan_out::is_shown(world.config(), display);
         self.published.set(at_us, metrics.published);
         self.delivered.set(at_us, metrics.delivered);
         self.lag.set(at_us, metrics.lag);
@@ -209,7 +211,10 @@ impl SceneModel<PubSubLab> for PubSubScene {
             };
             scene.controls = vec![batch, Control::slider("work-ms", "Work per order", (50, 1_000), 50)];
         }
-        if self.config.basic && !self.config.is_replicated() && (context.world.config().offsets || !self.is_fan_out) {
+        if self.config.basic
+            && !self.config.is_replicated()
+            && (context.display.is_on(&SHOW_OFFSETS) || !self.is_fan_out)
+        {
             scene.controls =
                 vec![Control::switch("offsets", "Show offsets"), Control::switch("basic", "One partition")];
         }

@@ -3,7 +3,7 @@
 use lab::cmd;
 use lab::prelude::Content;
 use testkit::Scenario;
-use testkit::scene::{callout_id, callout_title, check, save, scene, still};
+use testkit::scene::{callout_id, callout_title, check, key_moment, save, scene};
 
 use super::super::oracle::{BARRIER, SPEEDUP_BOUND};
 use super::{AmdahlLab, ENTRY};
@@ -59,7 +59,7 @@ fn violates_termination_if_the_process_stops_for_no_known_reason() {
 
 #[test]
 fn each_number_of_workers_runs_the_job_again() {
-    let session = still(&ENTRY);
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_title(&session), "16 workers give a speedup of 6.4×.");
     assert_eq!(session.metrics()["done-at-ms"], 1_000);

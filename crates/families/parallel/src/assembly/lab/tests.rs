@@ -4,7 +4,7 @@ use lab::cmd;
 use lab::prelude::Content;
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, callout_title, check, save, scene, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, key_moment, save, scene};
 
 use super::super::oracle::FAITHFUL_CONTIGS;
 use super::{AssemblyLab, ENTRY};
@@ -50,7 +50,7 @@ fn violates_termination_if_the_process_stops_for_no_known_reason() {
 
 #[test]
 fn a_column_runs_the_job_on_that_many_workers() {
-    let mut session = still(&ENTRY);
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
     session.seek(1_500_000);
     let BoardEffect::Commands(commands) = session.board_effect(64, 0).unwrap() else { panic!("a restart") };

@@ -3,7 +3,7 @@
 use session::BoardEffect;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, check, headline_values, press_first_button, save, scene, still,
+    bug_run, callout_id, callout_title, check, headline_values, key_moment, press_first_button, save, scene,
 };
 
 use super::*;
@@ -16,7 +16,7 @@ fn opening() -> Scenario<CancellationLab> {
 #[test]
 fn tasks_run_past_the_deadline_until_their_next_check() {
     assert_eq!(callout_title(&opening().session_at_ms(440)), "");
-    let key = still(&ENTRY);
+    let key = key_moment(&ENTRY);
     save(&key, "key");
     assert_eq!(callout_id(&key), "past-deadline");
     assert_eq!(headline_values(&key), ["3", "1440 ms"]);

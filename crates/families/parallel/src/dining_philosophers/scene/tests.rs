@@ -2,7 +2,7 @@
 
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, save, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, key_moment, save};
 
 use super::*;
 use crate::dining_philosophers::ENTRY;
@@ -13,7 +13,7 @@ fn opening() -> Scenario<DinnerLab> {
 
 #[test]
 fn the_wait_for_graph_closes_into_a_cycle() {
-    let session = still(&ENTRY);
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_id(&session), "deadlock");
     assert_eq!(headline_values(&session), ["0", "5 of 5"]);

@@ -2,7 +2,7 @@
 
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, save, scene, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, key_moment, save, scene};
 
 use super::*;
 use crate::fan_out_fan_in::ENTRY;
@@ -13,7 +13,7 @@ fn opening() -> Scenario<FanLab> {
 
 #[test]
 fn one_empty_slot_holds_back_the_full_ones() {
-    let key = still(&ENTRY);
+    let key = key_moment(&ENTRY);
     save(&key, "key");
     assert_eq!(callout_title(&key), "Empty slot 1 holds back 15 results.");
     assert_eq!(headline_values(&key), ["15", "0"]);

@@ -12,8 +12,8 @@ use super::{ENTRY, MapReduceLab, TEXT_CHARS_MAX};
 
 const PAIRS: [&str; 3] = ["words-counted", "pairs-shuffled", "largest-reducer-pairs"];
 
-fn opening() -> Scenario<MapReduceLab> {
-    Scenario::opening(&ENTRY)
+fn watched() -> Scenario<MapReduceLab> {
+    Scenario::of_story(&ENTRY)
 }
 
 fn instant(settings: &str) -> Scenario<MapReduceLab> {
@@ -135,7 +135,7 @@ fn bad_input_is_refused_and_changes_nothing() {
 #[test]
 fn each_hint_follows_its_button_whenever_that_is_pressed() {
     for seed in 1..=6 {
-        for scenario in [Scenario::<MapReduceLab>::new(&ENTRY), opening(), opening().set("input=text")] {
+        for scenario in [Scenario::<MapReduceLab>::new(&ENTRY), watched(), watched().set("input=text")] {
             let mut session = scenario.seed(seed).session_at_ms(300 + (seed - 1) * 900);
             for done in 1..=5 {
                 press_first_button(&mut session);
@@ -159,7 +159,7 @@ fn the_crash_is_among_the_causes_of_a_wrong_result() {
 
 #[test]
 fn the_hints_advance_if_the_worker_is_slow_already() {
-    let mut session = opening().set("straggler=10").session_at_ms(300);
+    let mut session = watched().set("straggler=10").session_at_ms(300);
     for done in 1..=5 {
         press_first_button(&mut session);
         session.seek(session.time_us() + 15_000_000);
@@ -196,7 +196,7 @@ fn termination_is_required_while_one_worker_is_healthy() {
 
 #[test]
 fn the_last_callout_points_at_the_reducer_with_the_most_pairs() {
-    let session = opening().set("hot-words=500").session_at_ms(20_000);
+    let session = watched().set("hot-words=500").session_at_ms(20_000);
     let callout = testkit::scene::scene(&session).callout.unwrap();
     assert!(callout.text.contains("the most pairs"), "{callout:?}");
     assert!(matches!(callout.target, lab::prelude::Target::Board(place) if place.row == 1), "{callout:?}");

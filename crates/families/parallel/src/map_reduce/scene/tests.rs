@@ -3,38 +3,38 @@
 use session::{BoardEffect, Session};
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, check, headline_values, message_labels, problems, save, scene, still,
+    bug_run, callout_id, callout_title, check, headline_values, key_moment, message_labels, problems, save, scene,
 };
 
 use super::*;
 use crate::map_reduce::{ENTRY, Op};
 
-fn opening(settings: &str) -> Scenario<MapReduceLab> {
-    Scenario::opening(&ENTRY).set(settings)
+fn watched(settings: &str) -> Scenario<MapReduceLab> {
+    Scenario::of_story(&ENTRY).set(settings)
 }
 
 #[test]
 fn a_hot_key_idles_every_reducer_but_one() {
-    let session = opening("hot-words=500").session_at_ms(5_000);
+    let session = watched("hot-words=500").session_at_ms(5_000);
     save(&session, "hot-key");
     assert!(callout_title(&session).starts_with("Every “the” goes to reducer"), "{}", callout_title(&session));
     assert_eq!(headline_values(&session)[0], "1 of 4");
-    save(&opening("").session_at_ms(1_350), "opening");
-    let shuffle = opening("hot-words=500").session_at_ms(2_580);
+    save(&watched("").session_at_ms(1_350), "opening");
+    let shuffle = watched("hot-words=500").session_at_ms(2_580);
     save(&shuffle, "shuffle");
-    save(&opening("hot-words=500").session_at_ms(2_490), "fetch");
+    save(&watched("hot-words=500").session_at_ms(2_490), "fetch");
     assert!(message_labels(&shuffle).contains(&"the ×1,120".to_owned()), "{:?}", message_labels(&shuffle));
 }
 
 #[test]
 fn each_fix_and_fault_is_explained() {
-    let combined = opening("hot-words=500").at_ms(7_000, cmd::set_text("combiner", "on"));
+    let combined = watched("hot-words=500").at_ms(7_000, cmd::set_text("combiner", "on"));
     for (name, scenario, time_ms, title) in [
         ("combiner", combined, 11_000, "The combiner cut 6,088 pairs to 480."),
-        ("straggler", opening("straggler=10"), 5_000, "One straggler holds up the whole job."),
-        ("late", opening("straggler=10 combiner=on"), 8_400, "The straggler finished last."),
-        ("backup", opening("straggler=10 backups=on combiner=on"), 5_000, "A backup task beat the straggler."),
-        ("crash", opening("").at_ms(1_600, cmd::crash("n1")), 4_000, "Worker 1 was declared dead."),
+        ("straggler", watched("straggler=10"), 5_000, "One straggler holds up the whole job."),
+        ("late", watched("straggler=10 combiner=on"), 8_400, "The straggler finished last."),
+        ("backup", watched("straggler=10 backups=on combiner=on"), 5_000, "A backup task beat the straggler."),
+        ("crash", watched("").at_ms(1_600, cmd::crash("n1")), 4_000, "Worker 1 was declared dead."),
     ] {
         let session = scenario.session_at_ms(time_ms);
         save(&session, name);
@@ -44,7 +44,7 @@ fn each_fix_and_fault_is_explained() {
 
 #[test]
 fn a_finished_job_shows_named_lanes_and_no_pairs_in_flight() {
-    let scene = scene(&opening("combiner=on").session_at_ms(2_910));
+    let scene = scene(&watched("combiner=on").session_at_ms(2_910));
     let Content::Lanes(chart) = &scene.board[board::TIMELINE].content else { panic!("no chart") };
     let labels: Vec<_> = chart.lanes.iter().map(|lane| &lane.label).collect();
     assert_eq!(labels, ["Worker 1", "Worker 2", "Worker 3", "Worker 4"]);
@@ -58,7 +58,7 @@ fn the_buttons_start_a_job_with_their_setting() {
         (TOGGLE_HOT_KEY, "words-counted", 6_088),
         (TOGGLE_STRAGGLER, "maps-done-ms", 8_301),
     ] {
-        let mut session = opening("").session_at_ms(4_000);
+        let mut session = watched("").session_at_ms(4_000);
         let BoardEffect::Commands(commands) = session.board_effect(id, 0).unwrap() else { panic!("a restart") };
         commands.iter().for_each(|command| session.execute(command).unwrap());
         assert_eq!(session.metrics()["words-counted"], 0);
@@ -69,13 +69,13 @@ fn the_buttons_start_a_job_with_their_setting() {
 
 #[test]
 fn the_layout_has_no_faults() {
-    check(&mut opening("hot-words=500").session_at_ms(0), 7_000_000);
+    check(&mut watched("hot-words=500").session_at_ms(0), 7_000_000);
     for (name, settings) in [
         ("smallest", "workers=1 splits=1 reducers=1"),
         ("largest", "workers=8 splits=32 reducers=8 hot-words=5000"),
         ("graph", "job=entity-graph hot-words=500 straggler=10 backups=on"),
     ] {
-        let mut session = opening(settings).session_at_ms(0);
+        let mut session = watched(settings).session_at_ms(0);
         assert_eq!(problems(&mut session, 6_000_000, 10), [""; 0], "{name}");
         save(&session, name);
     }
@@ -102,20 +102,20 @@ fn columns(session: &Session) -> Vec<String> {
 }
 
 fn counting(text: &str) -> Scenario<MapReduceLab> {
-    opening("input=text").at_ms(0, cmd::request("m1", Op::Count(text.into())))
+    watched("input=text").at_ms(0, cmd::request("m1", Op::Count(text.into())))
 }
 
 #[test]
 fn a_text_is_drawn_as_far_as_its_job_has_come() {
     let splits = "to be or | not to be | 1. Map";
     let pairs = "to, 1 | be, 1 | or, 1 | not, 1 | to, 1 | be, 1";
-    let at_ms = |time_ms| opening("input=text").session_at_ms(time_ms);
+    let at_ms = |time_ms| watched("input=text").session_at_ms(time_ms);
     assert_eq!(columns(&at_ms(500)), [splits, "", "2. Shuffle", "", "3. Reduce"]);
     assert_eq!(columns(&at_ms(1_150)), [splits, pairs, "2. Shuffle", "", "3. Reduce"]);
     assert_eq!(columns(&at_ms(1_400)), [splits, pairs, "2. Shuffle", "be | not | to | or", "3. Reduce"]);
     assert_eq!(scene(&at_ms(1_400)).moves.len(), 6);
 
-    let finished = still(&ENTRY);
+    let finished = key_moment(&ENTRY);
     save(&finished, "key");
     assert_eq!(
         columns(&finished),
@@ -138,7 +138,7 @@ fn a_combiner_leaves_one_pair_per_word_and_split() {
     let session = counting("no no no no no no").set("combiner=on").session_at_ms(3_000);
     assert_eq!(columns(&session)[1..], ["no, 3 | no, 3", "2. Shuffle", "no", "no: 6 | 3. Reduce"]);
     assert_eq!(callout_title(&session), "The combiner cut 6 pairs to 2.");
-    let without_repeats = opening("input=text combiner=on").session_at_ms(3_000);
+    let without_repeats = watched("input=text combiner=on").session_at_ms(3_000);
     assert_eq!(callout_id(&without_repeats), "nothing-combined");
 }
 
@@ -157,7 +157,7 @@ fn any_text_fits_the_stage() {
     for settings in ["", "workers=1 splits=1 reducers=1"] {
         for text in ["?!", "one", &"long".repeat(50), &"a ".repeat(100), &distinct.join(" ")] {
             let mut session =
-                opening("").set(settings).at_ms(0, cmd::request("m1", Op::Count(text.into()))).session_at_ms(0);
+                watched("").set(settings).at_ms(0, cmd::request("m1", Op::Count(text.into()))).session_at_ms(0);
             let mut faults = problems(&mut session, 3_000_000, 3);
             // A tile abridges a long word or split on purpose.
             faults.retain(|fault| !fault.contains("is shortened"));
@@ -177,7 +177,7 @@ fn markup_stays_text() {
 
 #[test]
 fn the_clock_of_a_running_job_is_not_a_figure() {
-    let time = |at_ms| scene(&opening("").session_at_ms(at_ms)).headlines.remove(1);
+    let time = |at_ms| scene(&watched("").session_at_ms(at_ms)).headlines.remove(1);
     assert_eq!((&*time(550).label, time(550).figure()), ("Job time so far", None));
     assert!(time(20_000).label == "Job time" && time(20_000).figure() > Some(550_000));
 }
@@ -185,7 +185,7 @@ fn the_clock_of_a_running_job_is_not_a_figure() {
 #[test]
 fn the_input_setting_is_for_the_next_job_while_a_typed_text_is_counted() {
     let count = cmd::request("m1", Op::Count("it is".into()));
-    let session = opening("input=corpus").at_ms(500, count).session_at_ms(1_000);
+    let session = watched("input=corpus").at_ms(500, count).session_at_ms(1_000);
     assert_eq!(scene(&session).controls.last(), Some(&Control::switch("input", "Next job")));
 }
 
@@ -193,7 +193,7 @@ fn the_input_setting_is_for_the_next_job_while_a_typed_text_is_counted() {
 fn a_button_is_named_by_its_main_change() {
     let named = |settings: &[(&str, &str)]| {
         let commands = run_with(settings).into_iter().map(|command| command.at_ms(500));
-        let session = opening("input=text combiner=on").commands(commands).session_at_ms(600);
+        let session = watched("input=text combiner=on").commands(commands).session_at_ms(600);
         session.name_move(&session.latest_move().unwrap())
     };
     assert_eq!(named(&[("straggler", SLOWDOWN)]), "You slowed down Worker 4, and ran the job.");

@@ -4,6 +4,7 @@ use lab::prelude::*;
 
 use super::PipelineScene;
 use crate::pipeline::lab::PipelineLab;
+use crate::pipeline::lab::SHOW_TIMELINE;
 use crate::pipeline::process::{Activity, Process};
 use crate::pipeline::{Config, MAX_WORKERS, PROCESS, STAGES, Worker, words};
 
@@ -158,7 +159,7 @@ fn arrows(slots: usize, tiles: &[Tile]) -> Vec<Arrow> {
     arrows
 }
 
-fn graph(process: Option<&Process>, config: &Config) -> Graph {
+fn graph(process: Option<&Process>, config: &Config, display: &DisplayOptions) -> Graph {
     let longest = process.and_then(|process| process.queued().into_iter().max()).unwrap_or(0);
     let slots = longest.max(config.buffer as usize).min(SLOTS);
     let mut tiles = vec![stage_heading(0, config)];
@@ -170,7 +171,7 @@ fn graph(process: Option<&Process>, config: &Config) -> Graph {
 
     // Alone on the stage, the picture leaves out its last row while that is empty.
     let is_last_row_used = tiles.iter().any(|tile| tile.at.1 == ROWS as u32 && (tile.small || !tile.title.is_empty()));
-    let rows = ROWS as u32 + u32::from(config.timeline || is_last_row_used);
+    let rows = ROWS as u32 + u32::from(display.is_on(&SHOW_TIMELINE) || is_last_row_used);
     for tile in &mut tiles {
         tile.at.1 = tile.at.1.min(rows - 1);
     }
@@ -179,16 +180,19 @@ fn graph(process: Option<&Process>, config: &Config) -> Graph {
 }
 
 impl PipelineScene {
-    pub(super) fn board(&self, LabContext { world, oracle, .. }: LabContext<'_, PipelineLab>) -> Vec<BoardPart> {
+    pub(super) fn board(
+        &self,
+        LabContext { world, oracle, display, .. }: LabContext<'_, PipelineLab>,
+    ) -> Vec<BoardPart> {
         let (process, config) = (world.node(PROCESS), world.config());
         let again = Press::new(RUN_AGAIN, "Run the job again with these settings");
         let title = match (0..STAGES).find(|&stage| is_bottleneck(stage, config)) {
             Some(stage) => format!("Stage {} is the bottleneck", stage + 1),
             None => "No single bottleneck".to_owned(),
         };
-        let stages =
-            BoardPart::new(title, Content::Graph(graph(process, config))).button(Button::new("Run again", again));
-        if !config.timeline {
+        let stages = BoardPart::new(title, Content::Graph(graph(process, config, display)))
+            .button(Button::new("Run again", again));
+        if !display.is_on(&SHOW_TIMELINE) {
             return vec![stages];
         }
 

@@ -2,13 +2,15 @@
 
 use session::{BoardEffect, Session};
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, save, scene, step_to_callout, still};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, check, headline_values, key_moment, save, scene, step_to_callout,
+};
 
 use super::*;
 use crate::pipeline::ENTRY;
 
-fn opening() -> Scenario<PipelineLab> {
-    Scenario::opening(&ENTRY)
+fn watched() -> Scenario<PipelineLab> {
+    Scenario::of_story(&ENTRY)
 }
 
 fn press_and_play(session: &mut Session, id: u32, play_ms: u64) {
@@ -19,24 +21,24 @@ fn press_and_play(session: &mut Session, id: u32, play_ms: u64) {
 
 #[test]
 fn backpressure_spreads_backward_whenever_stage_3_slows_down() {
-    let balanced = opening().session_at_ms(250);
+    let balanced = watched().session_at_ms(250);
     save(&balanced, "opening");
     assert_eq!(callout_title(&balanced), "");
     for at_ms in [0, 70, 1_010] {
-        let mut session = opening().at_ms(at_ms, cmd::set(Config::STAGE_3_MS, 60)).session_at_ms(at_ms);
+        let mut session = watched().at_ms(at_ms, cmd::set(Config::STAGE_3_MS, 60)).session_at_ms(at_ms);
         for (id, stage) in [("stage-blocked", "stage 3."), ("backpressure", "stage 1.")] {
             step_to_callout(&mut session, id, (at_ms + 300) * 1_000);
             assert!(callout_title(&session).ends_with(stage), "{at_ms}: {id}");
         }
     }
-    let key = still(&ENTRY);
+    let key = key_moment(&ENTRY);
     save(&key, "key");
     assert_eq!(callout_id(&key), "backpressure");
 }
 
 #[test]
 fn only_the_buttons_of_the_bottleneck_change_the_throughput() {
-    let mut session = opening().set("stage-3-ms=60").session_at_ms(610);
+    let mut session = watched().set("stage-3-ms=60").session_at_ms(610);
     assert_eq!(headline_values(&session), ["17", "7"]);
     for (id, expected) in [(1, ["17", "8"]), (5, ["33", "9"]), (0, ["33", "8"]), (4, ["17", "7"]), (4, ["17", "7"])] {
         press_and_play(&mut session, id, 600);
@@ -46,7 +48,7 @@ fn only_the_buttons_of_the_bottleneck_change_the_throughput() {
 
 #[test]
 fn each_button_of_the_guide_leads_to_the_next_hint() {
-    for scenario in [opening(), Scenario::new(&ENTRY)] {
+    for scenario in [watched(), Scenario::new(&ENTRY)] {
         let mut session = scenario.session_at_ms(301);
         for (done, throughput) in [(1, "17"), (2, "17"), (3, "33")] {
             session.goal().actions[0].1.iter().for_each(|command| session.execute(command).unwrap());
@@ -58,7 +60,7 @@ fn each_button_of_the_guide_leads_to_the_next_hint() {
 
 #[test]
 fn throughput_counts_items_that_finish_together() {
-    let session = opening().set("workers-1=8 workers-2=8 workers-3=8").session_at_ms(300);
+    let session = watched().set("workers-1=8 workers-2=8 workers-3=8").session_at_ms(300);
     assert_eq!(headline_values(&session)[0], "400");
 }
 
@@ -84,16 +86,16 @@ fn a_finished_job_reports_its_backlog_and_leaves_no_item_in_view() {
 
 #[test]
 fn the_layout_has_no_faults() {
-    let add_workers = opening().set("stage-3-ms=60").at_ms(200, cmd::set(Config::WORKERS_1, 2));
+    let add_workers = watched().set("stage-3-ms=60").at_ms(200, cmd::set(Config::WORKERS_1, 2));
     for (name, scenario) in [
         ("added", add_workers.at_ms(300, cmd::set(Config::WORKERS_3, 2))),
-        ("rendezvous", opening().set("buffer=0 stage-1-ms=10 stage-2-ms=30")),
-        ("empty", opening().set("items=0")),
+        ("rendezvous", watched().set("buffer=0 stage-1-ms=10 stage-2-ms=30")),
+        ("empty", watched().set("items=0")),
         (
             "largest",
-            opening().set("buffer=1000 workers-1=8 workers-2=8 workers-3=8 stage-3-ms=60000 service=exponential"),
+            watched().set("buffer=1000 workers-1=8 workers-2=8 workers-3=8 stage-3-ms=60000 service=exponential"),
         ),
-        ("unbounded", opening().variant("unbounded").set("stage-3-ms=60")),
+        ("unbounded", watched().variant("unbounded").set("stage-3-ms=60")),
     ] {
         check(&mut scenario.session_at_ms(0), 500_000);
         save(&scenario.session_at_ms(497), name);
@@ -112,8 +114,8 @@ fn each_bug_has_its_callout() {
 
 #[test]
 fn unbounded_channels_have_no_buffer_slider() {
-    assert_eq!(scene(&opening().session_at_ms(100)).controls, [BUFFER, STAGE_3]);
-    assert_eq!(scene(&opening().variant("unbounded").session_at_ms(100)).controls, [STAGE_3]);
+    assert_eq!(scene(&watched().session_at_ms(100)).controls, [BUFFER, STAGE_3]);
+    assert_eq!(scene(&watched().variant("unbounded").session_at_ms(100)).controls, [STAGE_3]);
 }
 
 #[test]
@@ -125,7 +127,7 @@ fn the_bottleneck_is_named() {
 #[test]
 fn the_throughput_has_settled_when_backpressure_reaches_stage_1() {
     for at_ms in [145, 420, 1_010] {
-        let mut session = opening().at_ms(at_ms, cmd::set(Config::STAGE_3_MS, 60)).session_at_ms(at_ms);
+        let mut session = watched().at_ms(at_ms, cmd::set(Config::STAGE_3_MS, 60)).session_at_ms(at_ms);
         step_to_callout(&mut session, "backpressure", 2_000_000);
         assert_eq!(headline_values(&session)[0], "17", "slowed at {at_ms} ms");
     }
@@ -134,7 +136,7 @@ fn the_throughput_has_settled_when_backpressure_reaches_stage_1() {
 #[test]
 fn without_the_timeline_the_stages_are_the_whole_picture() {
     for settings in ["", "workers-1=2 workers-3=2", "workers-3=3", "buffer=6"] {
-        let mut session = opening().set("timeline=off stage-3-ms=60").set(settings).session_at_ms(0);
+        let mut session = watched().set("timeline=off stage-3-ms=60").set(settings).session_at_ms(0);
         check(&mut session, 500_000);
         assert_eq!(scene(&session).board.len(), 1);
     }

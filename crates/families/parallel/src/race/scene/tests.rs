@@ -2,7 +2,7 @@
 
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, headline_values, save, scene, still};
+use testkit::scene::{bug_run, callout_title, check, headline_values, key_moment, save, scene};
 
 use super::*;
 use crate::race::ENTRY;
@@ -14,7 +14,7 @@ fn opening() -> Scenario<RaceLab> {
 #[test]
 fn a_stale_register_overwrites_the_counter() {
     save(&opening().session_at_ms(0), "opening");
-    let mut session = still(&ENTRY);
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_title(&session), "Thread 1’s register is stale.");
     // The tour asks what it will store.

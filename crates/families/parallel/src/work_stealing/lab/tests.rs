@@ -3,7 +3,7 @@
 use lab::cmd;
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, callout_title, check, save, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, key_moment, save};
 
 use super::super::Op;
 use super::super::oracle::GREEDY_BOUND;
@@ -72,8 +72,8 @@ fn the_stage_shows_idle_workers_and_then_steals() {
     session.execute(&commands[0]).unwrap();
     session.seek(1_700_000);
     assert_eq!(session.metrics()["steals"], 3);
-    save(&still(&ENTRY), "key");
-    assert_eq!(callout_id(&still(&ENTRY)), "stealing");
+    save(&key_moment(&ENTRY), "key");
+    assert_eq!(callout_id(&key_moment(&ENTRY)), "stealing");
 }
 
 #[test]

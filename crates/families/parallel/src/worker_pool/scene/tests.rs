@@ -2,13 +2,13 @@
 
 use session::{BoardEffect, Run, Session};
 use testkit::Scenario;
-use testkit::scene::{callout_id, check, headline_values, save, scene, still};
+use testkit::scene::{callout_id, check, headline_values, key_moment, save, scene};
 
 use super::*;
 use crate::worker_pool::ENTRY;
 
-fn opening() -> Scenario<PoolLab> {
-    Scenario::opening(&ENTRY)
+fn watched() -> Scenario<PoolLab> {
+    Scenario::of_story(&ENTRY)
 }
 
 fn dots(session: &Session, part: usize) -> Vec<(u64, u64)> {
@@ -18,7 +18,7 @@ fn dots(session: &Session, part: usize) -> Vec<(u64, u64)> {
 
 #[test]
 fn each_pool_size_leaves_a_dot_on_both_curves() {
-    let session = still(&ENTRY);
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_id(&session), "pool-too-large");
     assert_eq!(headline_values(&session), ["20/s", "1.4 s"]);
@@ -28,14 +28,14 @@ fn each_pool_size_leaves_a_dot_on_both_curves() {
 
 #[test]
 fn the_throughput_axis_does_not_give_away_the_limit() {
-    let scene = scene(&opening().set("workers=4").session_at_ms(3_000));
+    let scene = scene(&watched().set("workers=4").session_at_ms(3_000));
     let Content::Curve(curve) = &scene.board[1].content else { panic!("no curve") };
     assert_eq!(curve.y_max.1, "11/s");
 }
 
 #[test]
 fn a_smaller_pool_is_measured_once_the_line_is_gone() {
-    let session = opening().set("workers=28").at_ms(4_000, cmd::set(Config::WORKERS, 3)).session_at_ms(7_000);
+    let session = watched().set("workers=28").at_ms(4_000, cmd::set(Config::WORKERS, 3)).session_at_ms(7_000);
     assert_eq!(dots(&session, 2), [(3, 350), (28, 1_400)]);
     assert_eq!(headline_values(&session)[1], "350 ms");
     assert_eq!(callout_id(&session), "store-idle");
@@ -43,7 +43,7 @@ fn a_smaller_pool_is_measured_once_the_line_is_gone() {
 
 #[test]
 fn the_buttons_stop_and_rerun_the_pool() {
-    let session = opening().at_ms(100, cmd::set(Config::WORKERS, 3)).session_at_ms(1_000);
+    let session = watched().at_ms(100, cmd::set(Config::WORKERS, 3)).session_at_ms(1_000);
     assert!(matches!(session.board_effect(STOP, 0).unwrap(), BoardEffect::Commands(commands) if commands.len() == 1));
     let BoardEffect::Restart(run) = session.board_effect(RERUN, 0).unwrap() else { panic!("no restart") };
     let mut rerun = run.open().unwrap();
@@ -54,13 +54,13 @@ fn the_buttons_stop_and_rerun_the_pool() {
 #[test]
 fn each_situation_is_explained_in_a_layout_without_faults() {
     for (name, scenario, time_ms, id) in [
-        ("opening", opening(), 4_000, ""),
-        ("smallest", opening().set("workers=1 frontier=0 store-ms=0"), 1_000, ""),
-        ("largest", opening().set("workers=64 frontier=1000"), 7_000, "pool-too-large"),
-        ("stopped", opening().at_ms(500, cmd::request(PROCESS, Op::Stop)), 2_000, "shut-down"),
-        ("crawl", opening().set("scenario=crawl workers=4"), 2_500, "frontier-full"),
-        ("dropped", opening().variant("mark-before-enqueue"), 4_000, "pages-dropped"),
-        ("deadlock", opening().variant("blocks-on-frontier"), 3_000, "deadlock"),
+        ("opening", watched(), 4_000, ""),
+        ("smallest", watched().set("workers=1 frontier=0 store-ms=0"), 1_000, ""),
+        ("largest", watched().set("workers=64 frontier=1000"), 7_000, "pool-too-large"),
+        ("stopped", watched().at_ms(500, cmd::request(PROCESS, Op::Stop)), 2_000, "shut-down"),
+        ("crawl", watched().set("scenario=crawl workers=4"), 2_500, "frontier-full"),
+        ("dropped", watched().variant("mark-before-enqueue"), 4_000, "pages-dropped"),
+        ("deadlock", watched().variant("blocks-on-frontier"), 3_000, "deadlock"),
     ] {
         let session = scenario.session_at_ms(time_ms);
         save(&session, name);
@@ -71,7 +71,7 @@ fn each_situation_is_explained_in_a_layout_without_faults() {
 
 #[test]
 fn the_headline_follows_the_curve_when_the_pool_shrinks() {
-    let shrunk = opening().set("workers=14").at_ms(4_000, cmd::set(Config::WORKERS, 1));
+    let shrunk = watched().set("workers=14").at_ms(4_000, cmd::set(Config::WORKERS, 1));
     assert_eq!(headline_values(&shrunk.session_at_ms(4_100)), ["–", "–"]);
     assert_eq!(headline_values(&shrunk.session_at_ms(5_800)), ["2.86/s", "350 ms"]);
 }
@@ -95,7 +95,7 @@ fn the_guide_gains_throughput_before_it_meets_the_bottleneck() {
 #[test]
 fn each_worker_is_drawn_with_its_job() {
     let tiles = |settings| {
-        let Content::Graph(graph) = scene(&opening().set(settings).session_at_ms(320)).board.remove(0).content else {
+        let Content::Graph(graph) = scene(&watched().set(settings).session_at_ms(320)).board.remove(0).content else {
             panic!("no graph")
         };
         graph.tiles.iter().map(|tile| format!("{}/{}", tile.title, tile.text)).collect::<Vec<_>>()

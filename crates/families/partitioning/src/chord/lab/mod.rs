@@ -28,48 +28,19 @@ pub static ENTRY: Entry = Entry::of::<ChordLab>(&INFO);
 /// Peers are far apart.
 const PEER_LATENCY: ParamInfo = ParamInfo { default: Setting { low: 40, high: 50 }, ..LATENCY };
 
+/// Whether dragging a node on the stage requests `rejoin`.
+const DRAGGABLE: ParamInfo = display_option("draggable", "A drag changes a node’s identifier", false);
+
 static INFO: LabInfo = LabInfo {
     id: "chord",
     title: "Chord",
-    aliases: &["dht", "distributed-hash-table"],
-    family: "Partitioning",
-    summary: "In this distributed hash table each node knows only a few others, yet finds any key in a logarithmic number of hops.",
-    topics: &["finger table", "peer-to-peer", "P2P", "overlay network", "successor list", "stabilization", "churn"],
-    prompt: ("No node knows the whole ring. Who owns key 54?", "A key belongs to the next node clockwise."),
-    actions: &[LOOK_UP],
-    hints: &[
-        hint(
-            Predicate::Note("found"),
-            "Fingers at least halve the distance with each hop.",
-            "On the opening ring, key 54 belongs to Node 56. How does a new node get in?",
-        )
-        .allowing(&["lookup", "add-node"])
-        .with_actions(&[action("Add a server", || vec![cmd::with_next_node(cmd::add_node)])
-            .then_watch("It looks up its own identifier to find its place.")]),
-        hint(
-            Predicate::Note("new-successor"),
-            "{who} found the new node by stabilizing.",
-            "Each node keeps asking its successor who comes before it. Now split the network.",
-        )
-        .allowing(&["lookup"])
-        .with_actions(&[action("Split the network", || vec![cmd::partition_around("n1", every_other_node)])]),
-        hint(
-            Predicate::Note("predecessor-replaced"),
-            "Each side takes the other for dead.",
-            "Wait until each has closed a ring of its own. Will healing merge them?",
-        )
-        .allowing(&["lookup"])
-        .with_actions(&[action("Heal the network", || vec![cmd::heal_all()])]),
-        hint(
-            Predicate::Given("heal-all"),
-            "Rings that have forgotten each other never merge.",
-            "Only after a short split can a leftover pointer still pull them together.",
-        )
-        .once(Predicate::finding("separate-rings"))
-        .allowing(&["lookup"])
-        .leads_to("chord-explained"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Partitioning",
+        summary: "In this distributed hash table each node knows only a few others, yet finds any key in a logarithmic number of hops.",
+        topics: &["finger table", "peer-to-peer", "P2P", "overlay network", "successor list", "stabilization", "churn"],
+        aliases: &["dht", "distributed-hash-table"],
+        ..ListingInfo::DEFAULT
+    },
     variants: &[
         correct("Zave's version: a node copies whole successor lists, and only from nodes that have just answered."),
         bug(Bugs::JOINS_WITH_ONE_SUCCESSOR),
@@ -85,28 +56,8 @@ static INFO: LabInfo = LabInfo {
         param(Config::TIMEOUT_MS),
         param(Config::LOOKUP_MS),
         PEER_LATENCY,
-        param(Config::DRAGGABLE),
+        DRAGGABLE,
     ],
-    identifiers: Some(&IdentifierInfo {
-        title: "The nodes’ identifiers, then those of added nodes",
-        limited_by: Some(Config::BITS.key),
-        numbering,
-    }),
-    plain_settings: &[("draggable", "on")],
-    scenario: ScenarioInfo {
-        traffic: &["lookup-ms"],
-        nouns: "key",
-        phrases: &[Phrase::new("look-up|find|locate|get", "lookup")],
-        events: &[
-            ("join|joins|joined", "joined"),
-            ("answer|answers", "found"),
-            ("repair|repairs", "predecessor-replaced"),
-            ("stabilization|stabilisation", "new-successor|predecessor-replaced"),
-        ],
-        round_us: 400_000,
-        states: &[("joining", "starting")],
-        ..ScenarioInfo::DEFAULT
-    },
     ops: &[
         op("lookup", "Look up", "Finds the owner of a key, modulo the size of the ring.").with(&[ops::number(
             "Key",
@@ -120,17 +71,75 @@ static INFO: LabInfo = LabInfo {
         )]),
     ],
     metrics: ChordMetrics::IDS,
-    speed: 0.1,
-    showcase: Showcase {
-        commands: || vec![cmd::request("n2", Op::Lookup(54)).at_ms(50)],
-        from_us: 0,
-        until_us: 400_000,
-        still_us: 200_000,
-        speed: 0.1,
+    guide: GuideInfo {
+        prompt: ("No node knows the whole ring. Who owns key 54?", "A key belongs to the next node clockwise."),
+        actions: &[LOOK_UP],
+        hints: &[
+            hint(
+                Predicate::Note("found"),
+                "Fingers at least halve the distance with each hop.",
+                "On the opening ring, key 54 belongs to Node 56. How does a new node get in?",
+            )
+            .allowing(&["lookup", "add-node"])
+            .with_actions(&[action("Add a server", || vec![cmd::with_next_node(cmd::add_node)])
+                .then_watch("It looks up its own identifier to find its place.")]),
+            hint(
+                Predicate::Note("new-successor"),
+                "{who} found the new node by stabilizing.",
+                "Each node keeps asking its successor who comes before it. Now split the network.",
+            )
+            .allowing(&["lookup"])
+            .with_actions(&[action("Split the network", || vec![cmd::partition_around("n1", every_other_node)])]),
+            hint(
+                Predicate::Note("predecessor-replaced"),
+                "Each side takes the other for dead.",
+                "Wait until each has closed a ring of its own. Will healing merge them?",
+            )
+            .allowing(&["lookup"])
+            .with_actions(&[action("Heal the network", || vec![cmd::heal_all()])]),
+            hint(
+                Predicate::Given("heal-all"),
+                "Rings that have forgotten each other never merge.",
+                "Only after a short split can a leftover pointer still pull them together.",
+            )
+            .once(Predicate::finding("separate-rings"))
+            .allowing(&["lookup"])
+            .leads_to("chord-explained"),
+        ],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: lab::lenses![LensKind::Pane(&panes::POINTERS)],
-    opening_lenses: &[LensKind::Pane(&panes::POINTERS), LensKind::Checks],
-    forgets_on_restart: true,
+    opening: OpeningInfo {
+        settings: &[("draggable", "on")],
+        speed: 0.1,
+        lenses: &[LensKind::Pane(&panes::POINTERS), LensKind::Checks],
+        ..OpeningInfo::DEFAULT
+    },
+    scenario: ScenarioInfo {
+        speed: 0.1,
+        traffic: &["lookup-ms"],
+        nouns: "key",
+        phrases: &[Phrase::new("look-up|find|locate|get", "lookup")],
+        events: &[
+            ("join|joins|joined", "joined"),
+            ("answer|answers", "found"),
+            ("repair|repairs", "predecessor-replaced"),
+            ("stabilization|stabilisation", "new-successor|predecessor-replaced"),
+        ],
+        round_us: 400_000,
+        states: &[("joining", "starting")],
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities {
+        lenses: lab::lenses![LensKind::Pane(&panes::POINTERS)],
+        identifiers: Some(&IdentifierInfo {
+            title: "The nodes’ identifiers, then those of added nodes",
+            limited_by: Some(Config::BITS.key),
+            numbering,
+        }),
+        forgets_on_restart: true,
+        ..Capabilities::DEFAULT
+    },
     ..LabInfo::BASE
 };
 
@@ -231,7 +240,7 @@ impl Lab for ChordLab {
         (rings > 1).then(|| format!("{rings} separate rings"))
     }
 
-    fn opening_us(_: &World<Node>) -> u64 {
+    fn opening_us(_: LabContext<'_, Self>) -> u64 {
         // The background lookups are in full swing by then.
         2_000_000
     }

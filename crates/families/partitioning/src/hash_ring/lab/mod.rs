@@ -33,37 +33,13 @@ static INFO: LabInfo = LabInfo {
     id: "hash-ring",
     revision: 2,
     title: "Consistent hashing",
-    aliases: &["consistent-hashing", "dynamo-ring", "rendezvous-hashing"],
-    alias_settings: &[("dynamo-ring", &[("rendezvous", "off")]), ("rendezvous-hashing", &[("rendezvous", "on")])],
-    family: "Partitioning",
-    summary: "Each key belongs to the next server clockwise on a hash ring, so adding or removing a server moves only a fraction of the keys.",
-    topics: &["hash ring", "Dynamo", "Cassandra", "quorum", "sharding", "virtual nodes", "hinted handoff"],
-    prompt: ("Which keys move when a server joins?", "Each key belongs to the next server clockwise."),
-    actions: &[action("Add a server", add_server)],
-    prompt_allows: &["add-node", "add-server"],
-    hints: &[
-        hint(
-            Predicate::Note("change-ended"),
-            "A server joined, and only its keys moved.",
-            "The shares are uneven. What if each server had many arcs, using virtual nodes?",
-        )
-        .allowing(&["virtual-nodes"])
-        .with_actions(&[action("Use 32 each", || vec![change_ring(Change::Vnodes(32))])]),
-        hint(
-            Predicate::Given("virtual-nodes"),
-            "Virtual nodes even out the shares.",
-            "The more arcs a server has, the less chance matters. Now remove a server.",
-        )
-        .allowing(&["virtual-nodes", "remove-server"])
-        .with_actions(&[action("Remove n2", || vec![change_ring(Change::Remove(N2))])]),
-        hint(
-            Predicate::Given("remove-server"),
-            "Virtual nodes also spread the load.",
-            "Each arc of a departing server goes to its own neighbor, so several servers take a part.",
-        )
-        .leads_to("one-server-leaves"),
-    ],
-    purposes: PURPOSES,
+    listing: ListingInfo {
+        family: "Partitioning",
+        summary: "Each key belongs to the next server clockwise on a hash ring, so adding or removing a server moves only a fraction of the keys.",
+        topics: &["hash ring", "Dynamo", "Cassandra", "quorum", "sharding", "virtual nodes", "hinted handoff"],
+        aliases: &["consistent-hashing", "dynamo-ring", "rendezvous-hashing"],
+        alias_settings: &[("dynamo-ring", &[("rendezvous", "off")]), ("rendezvous-hashing", &[("rendezvous", "on")])],
+    },
     variants: &[
         correct("No server deletes a key before its new replicas have confirmed it."),
         bug(Bugs::UNSORTED_RING),
@@ -100,18 +76,6 @@ static INFO: LabInfo = LabInfo {
         param(Config::DISTINCT_SITES),
         param(Config::CLIENT_EJECTION),
     ],
-    positions: Some(&positions::POSITIONS),
-    sites: Some(&SITES),
-    // A request for a key of a dead server fails before the next one is due, so the other keys are still served.
-    plain_settings: &[("give-up", "on"), ("retry-ms", "60")],
-    plain_names: CITIES,
-    scenario: ScenarioInfo {
-        infrastructure: &["a1"],
-        traffic: &["write-every-ms"],
-        settings: &[("cache", "on"), ("follow-requests", "on"), ("retry-ms", "100")],
-        ..ScenarioInfo::DEFAULT
-    },
-    opens_with: OPENING,
     ops: &[
         op("put", "Write", "Sets a key.")
             .with(&[key("k1", KEY_BYTES_MAX), ops::number("Value", 1, (-NUMBER_MAX, NUMBER_MAX))])
@@ -142,48 +106,90 @@ static INFO: LabInfo = LabInfo {
             .with(&[node("Server", "n2"), ops::text("Positions", "1, 7", 200)]),
     ],
     metrics: HashRingMetrics::IDS,
-    speed: 0.05,
-    picture: Picture::Ring,
-    showcase: Showcase {
-        commands: || {
-            let settings = OPENING.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0));
-            settings
-                .chain([cmd::add_node(N5), change_ring(Change::Add(N5))].map(|command| command.at_ms(600)))
-                .collect()
-        },
-        from_us: 400_000,
-        until_us: 1_100_000,
-        still_us: 800_000,
-        speed: 0.15,
+    guide: GuideInfo {
+        prompt: ("Which keys move when a server joins?", "Each key belongs to the next server clockwise."),
+        actions: &[action("Add a server", add_server)],
+        hints: &[
+            hint(
+                Predicate::Note("change-ended"),
+                "A server joined, and only its keys moved.",
+                "The shares are uneven. What if each server had many arcs, using virtual nodes?",
+            )
+            .allowing(&["virtual-nodes"])
+            .with_actions(&[action("Use 32 each", || vec![change_ring(Change::Vnodes(32))])]),
+            hint(
+                Predicate::Given("virtual-nodes"),
+                "Virtual nodes even out the shares.",
+                "The more arcs a server has, the less chance matters. Now remove a server.",
+            )
+            .allowing(&["virtual-nodes", "remove-server"])
+            .with_actions(&[action("Remove n2", || vec![change_ring(Change::Remove(N2))])]),
+            hint(
+                Predicate::Given("remove-server"),
+                "Virtual nodes also spread the load.",
+                "Each arc of a departing server goes to its own neighbor, so several servers take a part.",
+            )
+            .leads_to("one-server-leaves"),
+        ],
+        prompt_allows: &["add-node", "add-server"],
+        purposes: PURPOSES,
+        ..GuideInfo::DEFAULT
     },
-    lenses: &[
-        LensKind::Pane(&panes::SHARES),
-        LensKind::Pane(&panes::PLACEMENTS),
-        LensKind::Checks,
-        LensKind::Metrics,
-        LensKind::Inspector,
-        LensKind::SpaceTime,
-        LensKind::Comparison,
-        LensKind::Wire,
-        LensKind::Code,
-        LensKind::Story,
-    ],
-    opening_lenses: &[LensKind::Pane(&panes::SHARES), LensKind::Pane(&panes::PLACEMENTS), LensKind::Checks],
-    ..LabInfo::BASE
+    opening: OpeningInfo {
+        // Each server has one position and each key has one copy, so keys are easy to count. The links are slow enough to watch.
+        // A request for a key of a dead server fails before the next one is due, so the other keys are still served.
+        settings: &[
+            ("nodes", "4"),
+            ("clients", "1"),
+            ("replicas", "1"),
+            ("vnodes", "1"),
+            ("hash", "murmur3"),
+            ("sample-data", "on"),
+            ("latency-ms", "15..20"),
+            ("retry-ms", "60"),
+            ("give-up", "on"),
+        ],
+        names: CITIES,
+        speed: 0.05,
+        picture: Picture::Ring,
+        lenses: &[LensKind::Pane(&panes::SHARES), LensKind::Pane(&panes::PLACEMENTS), LensKind::Checks],
+    },
+    scenario: ScenarioInfo {
+        settings: &[
+            ("nodes", "4"),
+            ("clients", "1"),
+            ("replicas", "1"),
+            ("vnodes", "1"),
+            ("hash", "murmur3"),
+            ("sample-data", "on"),
+            ("latency-ms", "15..20"),
+            ("retry-ms", "100"),
+            ("cache", "on"),
+            ("follow-requests", "on"),
+        ],
+        speed: 0.05,
+        infrastructure: &["a1"],
+        traffic: &["write-every-ms"],
+        ..ScenarioInfo::DEFAULT
+    },
+    capabilities: Capabilities {
+        lenses: &[
+            LensKind::Pane(&panes::SHARES),
+            LensKind::Pane(&panes::PLACEMENTS),
+            LensKind::Checks,
+            LensKind::Metrics,
+            LensKind::Inspector,
+            LensKind::SpaceTime,
+            LensKind::Comparison,
+            LensKind::Wire,
+            LensKind::Code,
+            LensKind::Story,
+        ],
+        positions: Some(&positions::POSITIONS),
+        sites: Some(&SITES),
+        ..Capabilities::DEFAULT
+    },
 };
-
-/// The settings that the lab opens with. Each server has one position and each key has one copy, so keys are easy to
-/// count. The links are slow enough for the user to watch a key move.
-const OPENING: &[(&str, &str)] = &[
-    ("nodes", "4"),
-    ("clients", "1"),
-    ("replicas", "1"),
-    ("vnodes", "1"),
-    ("hash", "murmur3"),
-    ("sample-data", "on"),
-    ("latency-ms", "15..20"),
-    ("retry-ms", "300"),
-];
 
 static SITES: SiteInfo = SiteInfo {
     settings: &[("replicas", "3"), ("latency-ms", "1"), ("retry-ms", "120"), ("give-up", "on"), ("cache", "off")],
@@ -227,9 +233,6 @@ fn key_quorums(config: &Config, keys: &[usize]) -> Vec<KeyQuorum> {
 
 /// The server that the hints remove.
 const N2: NodeId = NodeId(1);
-
-/// The server that joins in the showcase. Under [`OPENING`], ids 4 and 5 are the client and the administrator.
-const N5: NodeId = NodeId(6);
 
 /// Starts a new machine and adds it to the ring.
 fn add_server() -> Vec<cmd::LabCommand> {
@@ -372,7 +375,7 @@ impl Lab for HashRingLab {
         if id == panes::SHARES.id { panes::shares(context, query) } else { panes::placements(context, query) }
     }
 
-    fn opening_us(world: &World<HashRing>) -> u64 {
+    fn opening_us(LabContext { world, .. }: LabContext<'_, Self>) -> u64 {
         before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Workload)
     }
 

@@ -51,10 +51,12 @@ fn violates_hand_off_completes_when_servers_never_report() {
     assert_eq!(unreported.run_until_ms(10_000).status(&HAND_OFF_COMPLETES), Status::Violated);
 }
 
-/// The plain opening: four servers, one replica, stored sample keys, and a client that gives up.
+/// The first server that joins the opening's ring. Ids 4 and 5 are the client and the administrator.
+const N5: NodeId = NodeId(6);
+
+/// The opening: four servers, one replica, stored sample keys, and a client that gives up.
 fn plain_ring() -> Scenario<HashRingLab> {
-    let settings = OPENING.iter().chain(INFO.plain_settings);
-    settings.fold(Scenario::new(&ENTRY), |scenario, (key, value)| scenario.set(&format!("{key}={value}")))
+    Scenario::opening(&ENTRY)
 }
 
 #[test]

@@ -4,8 +4,8 @@ use lab::cmd;
 use lab::prelude::CallOutcome;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, step_to_callout,
-    still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, message_labels, save, scene,
+    step_to_callout, values,
 };
 
 use crate::chain::lab::ChainLab;
@@ -17,7 +17,7 @@ fn opening() -> Scenario<ChainLab> {
 
 /// Ten seconds of playback, in simulated µs.
 fn ten_seconds_us() -> u64 {
-    (ENTRY.info.speed * 1e7) as u64
+    (ENTRY.info.opening.speed * 1e7) as u64
 }
 
 #[test]
@@ -46,8 +46,8 @@ fn the_lab_opens_with_dirty_versions_on_their_way() {
 }
 
 #[test]
-fn the_showcase_ends_with_a_new_tail() {
-    let session = still(&ENTRY);
+fn the_key_moment_ends_with_a_new_tail() {
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_title(&session), "Server C is the new tail.");
     assert_eq!(values(&card(&session, "cfg")), ["A→B→C", "2"]);

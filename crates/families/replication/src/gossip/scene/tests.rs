@@ -3,7 +3,7 @@
 use lab::cmd;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, problems, save, scene, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, problems, save, scene, values,
 };
 
 use super::super::lab::GossipLab;
@@ -12,8 +12,8 @@ use super::super::{Config, ENTRY, Op};
 const DIED_OUT: &str = "The rumor died out.";
 const REACHED_ALL: &str = "The rumor reached every node.";
 
-fn opening() -> Scenario<GossipLab> {
-    Scenario::opening(&ENTRY)
+fn watched() -> Scenario<GossipLab> {
+    Scenario::of_story(&ENTRY).set("nodes=100 quiet-start=off rumour=coin")
 }
 
 fn small(settings: &str) -> Scenario<GossipLab> {
@@ -22,7 +22,7 @@ fn small(settings: &str) -> Scenario<GossipLab> {
 
 #[test]
 fn the_opening_rumor_dies_out_and_the_stage_marks_the_missed_nodes() {
-    let mut session = opening().session_at_ms(2_550);
+    let mut session = watched().session_at_ms(2_550);
     save(&session, "opening");
     assert_eq!((callout_title(&session), &*headline_values(&session)[1]), (String::new(), "4"));
 
@@ -38,12 +38,12 @@ fn the_opening_rumor_dies_out_and_the_stage_marks_the_missed_nodes() {
 
     assert_eq!(problems(&mut session, 12_000_000, 1), [""; 0]);
     assert_eq!(headline_values(&session), headlines, "the count of rounds has stopped");
-    assert_eq!(callout_title(&still(&ENTRY)), DIED_OUT);
+    assert_eq!(callout_title(&key_moment(&ENTRY)), DIED_OUT);
 }
 
 #[test]
 fn a_new_rumor_starts_from_one_node_and_anti_entropy_completes_it() {
-    let scenario = opening().at_ms(10_000, cmd::request("n4", Op::Write));
+    let scenario = watched().at_ms(10_000, cmd::request("n4", Op::Write));
     let mut session = scenario.at_ms(20_000, cmd::set(Config::ANTI_ENTROPY_EVERY_MS, 2_000)).session_at_ms(10_001);
     assert_eq!(headline_values(&session), ["1/100", "0"]);
     assert_eq!(session.stage().nodes.iter().filter(|node| node.hue.is_some()).count(), 1);

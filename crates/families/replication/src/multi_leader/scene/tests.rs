@@ -5,7 +5,7 @@ use lab::prelude::Mark;
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, card, check, headline_values, message_labels, save, scene, step_until, still,
+    bug_run, callout_id, card, check, headline_values, key_moment, message_labels, save, scene, step_until,
 };
 
 use crate::multi_leader::lab::LeadersLab;
@@ -36,7 +36,7 @@ fn the_lab_opens_with_a_title_on_its_way() {
     save(&session, "opening");
     assert_eq!(message_labels(&session).len(), 2);
     assert_eq!(headline_values(&session), ["1", "0"]);
-    let half_a_minute_us = (30_000_000.0 * ENTRY.info.speed) as u64;
+    let half_a_minute_us = (30_000_000.0 * ENTRY.info.opening.speed) as u64;
     let until_us = session.time_us() + half_a_minute_us;
     check(&mut session, until_us);
     assert!(session.metrics()["writes"] != 1);
@@ -45,7 +45,7 @@ fn the_lab_opens_with_a_title_on_its_way() {
 
 #[test]
 fn every_card_shows_the_siblings_in_their_authors_colors() {
-    let session = still(&ENTRY);
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_id(&session), "siblings-kept");
     for node in ["n1", "n2", "n3"] {

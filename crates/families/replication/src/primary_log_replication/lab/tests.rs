@@ -5,7 +5,7 @@ use lab::prelude::CellState;
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, check, headline_values, message_labels, save, scene, step_to_callout, step_until, still,
+    bug_run, callout_id, check, headline_values, key_moment, message_labels, save, scene, step_to_callout, step_until,
 };
 
 use super::super::ENTRY;
@@ -60,8 +60,8 @@ fn scripts() {
     testkit::check_folder(&testkit::OfLab::<ReplicationLab>::new(&ENTRY), "src/primary_log_replication/scripts");
 }
 
-fn opening() -> Scenario<ReplicationLab> {
-    Scenario::opening(&ENTRY)
+fn watched() -> Scenario<ReplicationLab> {
+    Scenario::of_story(&ENTRY).set("keep-entries=12")
 }
 
 /// The number of a server's entries that are in this state.
@@ -75,7 +75,7 @@ fn commit_line(session: &Session) -> u64 {
 
 #[test]
 fn the_commit_line_moves_without_two_replicas() {
-    let mut session = opening().commands(["n4", "n5"].map(|node| cmd::crash(node).at_ms(1_001))).session_at_ms(1_000);
+    let mut session = watched().commands(["n4", "n5"].map(|node| cmd::crash(node).at_ms(1_001))).session_at_ms(1_000);
     save(&session, "opening");
     assert_eq!(callout_id(&session), "commit-rule");
     let before = commit_line(&session);
@@ -90,7 +90,7 @@ fn the_commit_line_moves_without_two_replicas() {
 
 #[test]
 fn the_commit_line_stops_without_a_majority() {
-    let mut session = still(&ENTRY);
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_id(&session), "no-majority");
     assert_eq!(scene(&session).cards[0].status.as_ref().unwrap().text, "Reaches 2, needs 3");
@@ -108,20 +108,20 @@ fn a_compacted_log_has_no_blanks() {
         assert_eq!(shelf.cells.len(), 12);
         shelf.cells.iter().filter(|cell| cell.text == "snap").count()
     };
-    assert_eq!(snapshot_cells(opening()), 0);
-    assert!(snapshot_cells(opening().set("keep-entries=2")) >= 8);
+    assert_eq!(snapshot_cells(watched()), 0);
+    assert!(snapshot_cells(watched().set("keep-entries=2")) >= 8);
 }
 
 #[test]
 fn a_snapshot_is_explained() {
-    let mut session = opening().at_ms(500, cmd::crash("n5")).at_ms(3_500, cmd::restart("n5")).session_at_ms(3_500);
+    let mut session = watched().at_ms(500, cmd::crash("n5")).at_ms(3_500, cmd::restart("n5")).session_at_ms(3_500);
     step_to_callout(&mut session, "snapshot-installed", 3_900_000);
 }
 
 #[test]
 fn uncommitted_entries_fall_off_a_replaced_primary() {
     let cuts = ["n2", "n3", "n4", "n5", "m1"].map(|other| cmd::cut("n1", other).at_ms(1_000));
-    let mut session = opening().commands(cuts).at_ms(2_400, cmd::heal_all()).session_at_ms(2_300);
+    let mut session = watched().commands(cuts).at_ms(2_400, cmd::heal_all()).session_at_ms(2_300);
     save(&session, "replaced");
     assert_eq!(callout_id(&session), "missed-failover");
     assert!(count_cells(&session, 0, CellState::Lost) > 0);
@@ -145,7 +145,7 @@ fn the_bug_shows_the_posts_that_it_loses() {
 #[test]
 fn the_layout_holds_for_every_cluster() {
     for (name, settings) in [("smallest", "replicas=2 keep-entries=1"), ("largest", "replicas=6 keep-entries=100")] {
-        let mut session = opening().set(settings).at_ms(1_200, cmd::crash("n1")).session_at_ms(1_000);
+        let mut session = watched().set(settings).at_ms(1_200, cmd::crash("n1")).session_at_ms(1_000);
         check(&mut session, 2_400_000);
         save(&session, name);
     }

@@ -103,7 +103,7 @@ fn last_write_wins_loses_an_acknowledged_write() {
 fn the_layout_holds_for_every_cluster() {
     let huge = cmd::request("c1", Op::Write(16, -NUMBER_MAX));
     for (name, scenario) in [
-        ("opening", Scenario::opening(&ENTRY).set("dynamo=on")),
+        ("opening", Scenario::of_story(&ENTRY).set("dynamo=on")),
         ("smallest", dynamo("n=1 clients=1").at_ms(300, huge)),
         ("largest", dynamo("n=9 r=5 w=5 clients=4 keys=16 request-every-ms=100")),
     ] {

@@ -106,7 +106,7 @@ fn nearest_quorums_stay_linearizable_and_available_through_crashes() {
 #[test]
 fn a_client_that_prefers_fast_replicas_times_out_only_once_on_a_crashed_one() {
     let mean_ms = |settings: &str| {
-        let scenario = Scenario::<QuorumLab>::opening(&ENTRY).set(settings).at_ms(399, cmd::crash("n3"));
+        let scenario = Scenario::<QuorumLab>::of_story(&ENTRY).set(settings).at_ms(399, cmd::crash("n3"));
         scenario.run_until_ms(20_000).assert_no_violation().metric("mean-ms")
     };
     let with_timeouts = mean_ms("prefer-fastest=off");
@@ -118,7 +118,7 @@ fn a_client_that_prefers_fast_replicas_times_out_only_once_on_a_crashed_one() {
 fn the_writer_holds_back_after_a_users_write_only_if_it_is_set_to() {
     let value_read_at_ms = |settings: &str, time_ms| {
         let write = cmd::request("c1", Op::Write(1, 99));
-        let run = Scenario::<QuorumLab>::opening(&ENTRY).set(settings).at_ms(500, write).run_until_ms(time_ms);
+        let run = Scenario::<QuorumLab>::of_story(&ENTRY).set(settings).at_ms(500, write).run_until_ms(time_ms);
         run.detail("c2")["value"].clone()
     };
     assert_ne!(value_read_at_ms("hold-back-ms=0", 1_700), "99");

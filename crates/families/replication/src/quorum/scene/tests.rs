@@ -8,15 +8,16 @@ use testkit::Scenario;
 use crate::quorum::lab::QuorumLab;
 use crate::quorum::{Config, ENTRY, Op};
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, step_until, still,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, message_labels, save, scene,
+    step_until,
 };
 
-fn opening() -> Scenario<QuorumLab> {
-    Scenario::opening(&ENTRY)
+fn watched() -> Scenario<QuorumLab> {
+    Scenario::of_story(&ENTRY)
 }
 
 fn shrunk_at_ms(time_ms: u64) -> Scenario<QuorumLab> {
-    opening().at_ms(time_ms, cmd::set(Config::W, 2)).at_ms(time_ms, cmd::set(Config::R, 2))
+    watched().at_ms(time_ms, cmd::set(Config::W, 2)).at_ms(time_ms, cmd::set(Config::R, 2))
 }
 
 /// The members of the write quorum and of the read quorum.
@@ -26,7 +27,7 @@ fn quorums(session: &Session) -> Vec<Vec<usize>> {
 
 #[test]
 fn one_shared_replica_brings_the_reader_the_newest_version() {
-    let mut session = still(&ENTRY);
+    let mut session = key_moment(&ENTRY);
     save(&session, "quorum-key");
     assert_eq!(quorums(&session), [[0, 1, 2], [2, 3, 4]]);
 
@@ -44,7 +45,7 @@ fn one_shared_replica_brings_the_reader_the_newest_version() {
 
 #[test]
 fn the_lab_opens_with_both_quorums_on_the_stage() {
-    let session = opening().session_at_opening();
+    let session = watched().session_at_opening();
     save(&session, "quorum-opening");
     assert_eq!(quorums(&session), [[0, 1, 2], [2, 3, 4]]);
 }
@@ -69,7 +70,7 @@ fn small_quorums_give_a_stale_read_in_slow_motion() {
 
 #[test]
 fn setting_w_and_r_to_2_makes_the_quorums_disjoint_within_ten_seconds() {
-    let limit_ms = (10_000.0 * ENTRY.info.speed) as u64;
+    let limit_ms = (10_000.0 * ENTRY.info.opening.speed) as u64;
     let mut late = 0;
     for time_ms in (398..4_000).step_by(37) {
         let mut run = shrunk_at_ms(time_ms).run_until_ms(time_ms + limit_ms);
@@ -85,7 +86,7 @@ fn setting_w_and_r_to_2_makes_the_quorums_disjoint_within_ten_seconds() {
 #[test]
 fn quorums_move_past_crashed_replicas_until_too_few_are_left() {
     let crashes = [cmd::crash("n3").at_ms(399), cmd::crash("n1").at_ms(1_000), cmd::crash("n5").at_ms(2_000)];
-    let scenario = opening().commands(crashes);
+    let scenario = watched().commands(crashes);
     let mut session = scenario.session_at_ms(1_999);
     save(&session, "quorum-two-down");
     assert_eq!(quorums(&session), [[1, 3, 4], [1, 3, 4]]);
@@ -116,7 +117,7 @@ fn each_bug_is_explained_at_the_end_of_its_run() {
 
 #[test]
 fn waiting_for_all_replicas_is_not_blamed_on_a_missing_quorum() {
-    let session = opening().variant("waits-for-all").at_ms(399, cmd::crash("n5")).session_at_ms(600);
+    let session = watched().variant("waits-for-all").at_ms(399, cmd::crash("n5")).session_at_ms(600);
     assert_eq!(callout_id(&session), "waits-for-all");
     assert_eq!(card(&session, "c1").rows[1].value, "1 ack");
 }
@@ -139,7 +140,7 @@ fn the_layout_holds_for_every_cluster() {
     for (name, scenario) in [
         ("small-quorums", shrunk_at_ms(399).at_ms(700, cmd::crash("n3"))),
         ("defaults", Scenario::new(&ENTRY)),
-        ("smallest", opening().set("n=1 clients=1").at_ms(300, huge)),
+        ("smallest", watched().set("n=1 clients=1").at_ms(300, huge)),
         ("largest", Scenario::new(&ENTRY).set("n=9 r=5 w=5 spares=3 clients=4 keys=16")),
     ] {
         let mut session = scenario.session_at_ms(0);

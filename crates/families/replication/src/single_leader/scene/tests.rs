@@ -5,7 +5,8 @@ use lab::prelude::CellState;
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, card, check, headline_values, message_labels, save, scene, step_to_callout, step_until, still,
+    bug_run, callout_id, card, check, headline_values, key_moment, message_labels, save, scene, step_to_callout,
+    step_until,
 };
 
 use crate::single_leader::lab::ReplicationLab;
@@ -33,7 +34,7 @@ fn the_lab_opens_with_posts_at_risk() {
 
 #[test]
 fn the_posts_at_risk_in_a_crash_are_the_ones_that_the_failover_loses() {
-    let mut session = still(&ENTRY);
+    let mut session = key_moment(&ENTRY);
     save(&session, "single-leader-key");
     let at_risk = cells(&session, 0, CellState::AtRisk);
     assert_eq!(callout_id(&session), "posts-at-risk");
@@ -53,7 +54,7 @@ fn the_posts_at_risk_in_a_crash_are_the_ones_that_the_failover_loses() {
 
 #[test]
 fn the_first_button_loses_a_post_within_ten_seconds() {
-    let limit_ms = (10_000.0 * ENTRY.info.speed) as u64;
+    let limit_ms = (10_000.0 * ENTRY.info.opening.speed) as u64;
     let loses_nothing = |&time_ms: &u64| {
         opening().at_ms(time_ms, cmd::crash("n1")).run_until_ms(time_ms + limit_ms).metric("lost-after-failover") == 0
     };

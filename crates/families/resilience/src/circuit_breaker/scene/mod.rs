@@ -74,7 +74,7 @@ impl SceneModel<BreakerLab> for BreakerScene {
         cast::identity(node, self.dedicated_clients)
     }
 
-    fn scene(&self, LabContext { world, oracle, ledger, names }: LabContext<'_, BreakerLab>) -> Scene {
+    fn scene(&self, LabContext { world, oracle, ledger, names, .. }: LabContext<'_, BreakerLab>) -> Scene {
         let threshold = if world.config().opens_on == OpensOn::FailureRate { FAILURE_RATE } else { FAILURES };
         let mut scene = Scene {
             cards: vec![cards::gateway(&oracle.stats, world, names)],

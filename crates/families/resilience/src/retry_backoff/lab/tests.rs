@@ -15,13 +15,13 @@ fn retry() -> Scenario<RetryLab> {
 }
 
 /// Returns the run that the page opens with.
-fn opening() -> Scenario<RetryLab> {
-    Scenario::opening(&ENTRY)
+fn watched() -> Scenario<RetryLab> {
+    Scenario::of_story(&ENTRY).set("layers=3 tries=3 base-ms=10 cap-ms=0 deadline-ms=5000")
 }
 
 /// Makes the database slow from 1 s to 4 s.
 fn slowdown() -> Scenario<RetryLab> {
-    opening().at_ms(1_000, set_mode(Service::Slow(1_000))).at_ms(4_000, set_mode(Service::Works))
+    watched().at_ms(1_000, set_mode(Service::Slow(1_000))).at_ms(4_000, set_mode(Service::Works))
 }
 
 fn set_mode(mode: Service) -> cmd::LabCommand {

@@ -11,6 +11,7 @@ use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
 
+use super::lab::SHOW_TIMELINE;
 use super::lab::{RetryLab, brief_outage};
 use super::oracle::RetryOracle;
 use super::{Attempt, Config, Msg, Node, Note, SERVICE, Scenario};
@@ -69,13 +70,13 @@ impl SceneModel<RetryLab> for RetryScene {
         Identity::new(name, kind)
     }
 
-    fn scene(&self, LabContext { world, oracle, ledger, .. }: LabContext<'_, RetryLab>) -> Scene {
+    fn scene(&self, LabContext { world, oracle, ledger, display, .. }: LabContext<'_, RetryLab>) -> Scene {
         let window = ledger.window(world.time_us());
         let config = world.config();
         if config.scenario == Scenario::Row {
             return row::scene(self.load_headline(world, window), world, oracle);
         }
-        if config.timeline {
+        if display.is_on(&SHOW_TIMELINE) {
             return self.timeline_scene(world);
         }
 
@@ -116,7 +117,7 @@ impl SceneModel<RetryLab> for RetryScene {
         let LabContext { world, oracle, .. } = context;
         match world.config().scenario {
             Scenario::Row => row::callout(world, oracle),
-            _ if world.config().timeline => None,
+            _ if context.display.is_on(&SHOW_TIMELINE) => None,
             _ => callout::explain(self, world, oracle, context.window()),
         }
     }

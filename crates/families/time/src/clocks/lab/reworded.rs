@@ -69,8 +69,8 @@ impl Lab for RewordedLab {
         ClocksLab::metrics(&oracle.0, ledger, now_us)
     }
 
-    fn opening_us(world: &World<Process>) -> u64 {
-        ClocksLab::opening_us(world)
+    fn opening_us(LabContext { world, oracle, ledger, names, display }: LabContext<'_, Self>) -> u64 {
+        ClocksLab::opening_us(LabContext { world, oracle: &oracle.0, ledger, names, display })
     }
 }
 

@@ -5,8 +5,8 @@ use lab::prelude::CellState;
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, headline_values, press_first_button, problems, save, scene, step_until,
-    still, values,
+    bug_run, callout_id, callout_title, card, headline_values, key_moment, press_first_button, problems, save, scene,
+    step_until, values,
 };
 
 use crate::global_transaction_clock::lab::SequencerLab;
@@ -38,7 +38,7 @@ fn the_lab_opens_with_transactions_on_every_tape() {
 
 #[test]
 fn a_gap_blocks_a_replica_until_the_replay_arrives() {
-    let mut session = still(&ENTRY);
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_title(&session), "Replica 3 is blocked by a gap.");
     assert_eq!(cells(&session, 3, CellState::AtRisk), ["#4"]);
@@ -53,7 +53,7 @@ fn a_gap_blocks_a_replica_until_the_replay_arrives() {
     save(&session, "replayed");
     assert_eq!(callout_title(&session), "Replica 3 replayed what it missed.");
     assert_eq!(values(&card(&session, "n3")), ["$810"]);
-    check(&mut still(&ENTRY), 2_000_000);
+    check(&mut key_moment(&ENTRY), 2_000_000);
 }
 
 #[test]

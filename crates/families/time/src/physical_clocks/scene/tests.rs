@@ -3,7 +3,8 @@
 use session::{Run, Session};
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, step_until, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, message_labels, save, step_until,
+    values,
 };
 
 use super::super::ENTRY;
@@ -62,7 +63,7 @@ fn an_asymmetric_path_shows_as_a_true_error_with_no_estimated_error() {
     let text = testkit::scene::scene(&session).callout.unwrap().text;
     assert_eq!(text, "The delays in and out are unequal, which puts Client A 25.0 ms ahead of the server.");
 
-    let mut session = still(&ENTRY);
+    let mut session = key_moment(&ENTRY);
     assert_eq!(callout_title(&session), "Synchronized, and still wrong.");
     save(&session, "key");
     check(&mut session, 4_000_000);

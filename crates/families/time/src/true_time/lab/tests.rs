@@ -42,7 +42,7 @@ fn the_worst_honest_clocks_need_both_rules() {
 
 #[test]
 fn the_guide_goes_on_after_a_write_with_true_clocks() {
-    let trust = (ENTRY.info.hints[0].actions[0].commands)().into_iter().map(|command| command.at_ms(200));
+    let trust = (ENTRY.info.guide.hints[0].actions[0].commands)().into_iter().map(|command| command.at_ms(200));
     let scenario = Scenario::<TrueTimeLab>::opening(&ENTRY).at_ms(100, cmd::request("n2", Op::WriteAndCall(NodeId(0))));
     assert_eq!(
         scenario.commands(trust).session_at_ms(300).goal().title,

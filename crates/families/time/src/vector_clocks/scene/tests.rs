@@ -2,7 +2,9 @@
 
 use lab::cmd;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, callout_title, card, check, headline_values, save, scene, still, values};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, save, scene, values,
+};
 
 use crate::vector_clocks::lab::VectorClocksLab;
 use crate::vector_clocks::{ENTRY, Op};
@@ -20,8 +22,8 @@ fn conflict() -> Scenario<VectorClocksLab> {
 }
 
 #[test]
-fn the_showcase_holds_a_reply_back_until_its_photo_arrives() {
-    let mut session = still(&ENTRY);
+fn the_key_moment_holds_a_reply_back_until_its_photo_arrives() {
+    let mut session = key_moment(&ENTRY);
     assert_eq!(callout_title(&session), "Carol holds “nice” back.");
     assert_eq!(headline_values(&session), ["1", "0"]);
     save(&session, "key");

@@ -2,7 +2,7 @@
 
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, save, scene, step_until, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, save, scene, step_until, values,
 };
 
 use super::*;
@@ -45,8 +45,8 @@ fn the_dot_follows_the_load_at_once_and_leaves_a_measurement_behind() {
 }
 
 #[test]
-fn the_showcase_ends_with_a_long_queue_on_the_steep_part() {
-    let mut session = still(&ENTRY);
+fn the_key_moment_ends_with_a_long_queue_on_the_steep_part() {
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_id(&session), "steep-curve");
     assert!(scene(&session).shelves[0].cells.len() >= 8);

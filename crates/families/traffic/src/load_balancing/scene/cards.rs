@@ -25,9 +25,9 @@ pub(super) fn server_letters(number: usize) -> String {
     }
 }
 
-pub(super) fn client(node: NodeId, world: &World<Node>) -> Card {
+pub(super) fn client(node: NodeId, world: &World<Node>, display: &DisplayOptions) -> Card {
     let card = Card::new(node.index(), CLIENT_TIER).role("client").small();
-    if queues::is_focused(world.config()) {
+    if queues::is_focused(world.config(), display) {
         return Card { chars: 0, ..card };
     }
 
@@ -37,7 +37,7 @@ pub(super) fn client(node: NodeId, world: &World<Node>) -> Card {
     Card { chars: 20, rows: vec![row], ..card }
 }
 
-pub(super) fn balancer(comparison: Option<Comparison>, world: &World<Node>) -> Card {
+pub(super) fn balancer(comparison: Option<Comparison>, world: &World<Node>, display: &DisplayOptions) -> Card {
     let load = load_percent(world);
     let rows = vec![
         Row::new("Policy", policy_name(world.config().policy)),
@@ -46,7 +46,7 @@ pub(super) fn balancer(comparison: Option<Comparison>, world: &World<Node>) -> C
     ];
     let status = match comparison {
         _ if fails_open(world) => Some(Status::new(StatusKind::Trouble, "Failing open")),
-        Some(comparison) if queues::is_focused(world.config()) => Some(comparison.status()),
+        Some(comparison) if queues::is_focused(world.config(), display) => Some(comparison.status()),
         _ => None,
     };
     Card { chars: 17, rows, status, ..Card::new(BALANCER.index(), BALANCER_TIER).role("balancer") }
@@ -65,12 +65,18 @@ const fn policy_name(policy: Strategy) -> &'static str {
     }
 }
 
-pub(super) fn server(number: usize, rate: Option<u64>, oracle: &BalanceOracle, world: &World<Node>) -> Card {
+pub(super) fn server(
+    number: usize,
+    rate: Option<u64>,
+    oracle: &BalanceOracle,
+    world: &World<Node>,
+    display: &DisplayOptions,
+) -> Card {
     let config = world.config();
     // An ejected server gets nothing now, whatever it got earlier in the window.
     let rate = if in_rotation(number, world) { rate } else { Some(0) };
     let mut rows = Vec::new();
-    if !queues::is_focused(config) {
+    if !queues::is_focused(config, display) {
         rows.push(running_row("Gets", rate.map(|rate| format!("{rate}/s")).unwrap_or_default()));
     }
     if config.sessions != Sessions::Off {

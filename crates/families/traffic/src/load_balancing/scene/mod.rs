@@ -73,7 +73,7 @@ impl SceneModel<BalanceLab> for BalanceScene {
     }
 
     fn scene(&self, context: LabContext<'_, BalanceLab>) -> Scene {
-        let LabContext { world, oracle, .. } = context;
+        let LabContext { world, oracle, display, .. } = context;
         let mut scene = Scene {
             headlines: self.traffic.headlines(context).into(),
             controls: vec![Control::switch("policy", "Policy"), self.second_control(world)],
@@ -82,19 +82,19 @@ impl SceneModel<BalanceLab> for BalanceScene {
         };
         for node in world.node_ids() {
             if node == BALANCER {
-                scene.cards.push(cards::balancer(self.comparison, world));
+                scene.cards.push(cards::balancer(self.comparison, world, display));
             } else if let Some(number) = world.config().number_of(node) {
                 let rate = self.traffic.rate(number, context.window());
-                scene.cards.push(cards::server(number, rate, oracle, world));
+                scene.cards.push(cards::server(number, rate, oracle, world, display));
                 scene.shelves.push(queues::shelf(number, self.comparison, world));
                 let hue = self.comparison.and_then(|it| it.hue_of(number, world));
                 scene.wires.push(Wire { hue, ..Wire::new(BALANCER.index(), node.index()) });
             } else {
-                scene.cards.push(cards::client(node, world));
+                scene.cards.push(cards::client(node, world, display));
                 scene.wires.push(Wire::new(node.index(), BALANCER.index()));
             }
         }
-        if queues::is_focused(world.config())
+        if queues::is_focused(world.config(), display)
             && let Some(outage) = outage_headline(world)
         {
             scene.headlines = vec![outage, Traffic::failures(context)];

@@ -5,6 +5,7 @@ use lab::prelude::*;
 use super::REQUEST_HUE;
 use super::cards::{fails_open, in_rotation, queue_length, server_letters};
 use crate::load_balancing::lab::PACE;
+use crate::load_balancing::lab::QUEUE_CHART;
 use crate::load_balancing::{BALANCER, Config, Node, Note, Sessions, Strategy};
 
 /// The most servers that the setting `queue-chart` applies to.
@@ -94,8 +95,8 @@ pub(super) fn follow(shown: Option<Comparison>, record: &Record<Node>, world: &W
 }
 
 /// Whether the cards leave out their figures, so that the queues stand out.
-pub(super) const fn is_focused(config: &Config) -> bool {
-    config.queue_chart && config.servers <= FOCUSED_MAX
+pub(super) fn is_focused(config: &Config, display: &DisplayOptions) -> bool {
+    display.is_on(&QUEUE_CHART) && config.servers <= FOCUSED_MAX
 }
 
 /// Returns the place of a server's queue, for a callout.

@@ -3,7 +3,7 @@
 use lab::cmd;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, save, scene, step_to_callout, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, save, scene, step_to_callout, values,
 };
 
 use super::{ENTRY, Op, RpcLab};
@@ -23,7 +23,7 @@ fn one_lost_reply() -> Scenario<RpcLab> {
 
 #[test]
 fn a_lost_request_and_a_lost_reply_differ_only_at_the_server() {
-    let session = still(&ENTRY);
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     let (alice, bob) = (card(&session, "c1"), card(&session, "c2"));
     assert_eq!(values(&alice), ["2+3", "waiting"]);
@@ -36,7 +36,7 @@ fn a_lost_request_and_a_lost_reply_differ_only_at_the_server() {
 #[test]
 fn the_first_button_shows_both_losses_whenever_it_is_pressed() {
     for at_ms in (100..700).step_by(70) {
-        let presses = (ENTRY.info.actions[0].commands)().into_iter().map(|command| command.at_ms(at_ms));
+        let presses = (ENTRY.info.guide.actions[0].commands)().into_iter().map(|command| command.at_ms(at_ms));
         let mut session = Scenario::<RpcLab>::opening(&ENTRY).commands(presses).session_at_ms(at_ms);
         step_to_callout(&mut session, "losses-look-alike", (at_ms + 600) * 1_000);
     }

@@ -3,8 +3,8 @@
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, headline_values, problems, save, scene, step_to_callout, step_until,
-    still,
+    bug_run, callout_id, callout_title, card, headline_values, key_moment, problems, save, scene, step_to_callout,
+    step_until,
 };
 
 use super::*;
@@ -16,7 +16,7 @@ fn crashing() -> Scenario<DiscoveryLab> {
 }
 
 fn stable() -> Scenario<DiscoveryLab> {
-    Scenario::opening(&ENTRY)
+    Scenario::of_story(&ENTRY)
 }
 
 fn rows(session: &Session) -> Vec<BarRow> {
@@ -34,8 +34,8 @@ fn assert_drawable(session: &mut Session, until_us: u64, moments: u64) {
 }
 
 #[test]
-fn the_showcase_ends_with_failed_calls_to_a_listed_instance() {
-    let session = still(&ENTRY);
+fn the_key_moment_ends_with_failed_calls_to_a_listed_instance() {
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_title(&session), "Instance A is dead: calls to it time out.");
     assert_eq!(results(&session), ["dead, but listed", "alive", "alive", "alive"]);

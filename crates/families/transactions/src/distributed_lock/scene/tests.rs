@@ -8,13 +8,13 @@ use crate::distributed_lock::ENTRY;
 
 type Locks = Scenario<LockLab>;
 
-fn opening() -> Locks {
-    Scenario::opening(&ENTRY)
+fn watched() -> Locks {
+    Scenario::of_story(&ENTRY)
 }
 
 /// Worker A sleeps through its lease. Its write arrives about 300 ms after it wakes up.
 fn long_pause() -> Locks {
-    opening().set("latency-ms=300..330").at_ms(1_200, cmd::pause("c1")).at_ms(5_200, cmd::resume("c1"))
+    watched().set("latency-ms=300..330").at_ms(1_200, cmd::pause("c1")).at_ms(5_200, cmd::resume("c1"))
 }
 
 /// Returns the scene at a time, and saves its picture under `name`.
@@ -26,7 +26,7 @@ fn scene_at(scenario: &Locks, time_ms: u64, name: &str) -> Scene {
 
 #[test]
 fn a_crashed_holder_keeps_its_countdown_until_the_store_frees_the_lock() {
-    let scenario = opening().at_ms(1_200, cmd::crash("c1"));
+    let scenario = watched().at_ms(1_200, cmd::crash("c1"));
     let [early, late, freed] = [1_500, 2_500, 6_000].map(|ms| scene_at(&scenario, ms, "crashed"));
     assert_eq!(title(&early), "Worker A crashed without unlocking.");
     let labels = [early, late].map(|scene| scene.cards[0].token.clone().unwrap().label);
@@ -82,14 +82,14 @@ fn without_fencing_the_stale_write_lands() {
 
 #[test]
 fn a_write_before_the_fence_is_called_out() {
-    let slow = opening().at_ms(0, cmd::delay("c2", "db", 2_500)).at_ms(1_200, cmd::pause("c1"));
+    let slow = watched().at_ms(0, cmd::delay("c2", "db", 2_500)).at_ms(1_200, cmd::pause("c1"));
     let scene = scene_at(&slow.at_ms(5_200, cmd::resume("c1")), 5_650, "late");
     assert_eq!(title(&scene), "The old holder’s write still got in.");
 }
 
 #[test]
 fn a_clock_jump_on_the_shared_store_gives_two_holders_only_with_wall_clock_expiry() {
-    let split = opening().set("store=majority latency-ms=240").at_ms(0, cmd::cut("c1", "n3"));
+    let split = watched().set("store=majority latency-ms=240").at_ms(0, cmd::cut("c1", "n3"));
     let monotonic = split.at_ms(0, cmd::cut("c2", "n1")).at_ms(2_600, cmd::clock("n2", 10_000_000, 0));
     let wall = monotonic.clone().set("wall-clock=on");
     for (scenario, name, holder) in [(&monotonic, "monotonic", "Worker A"), (&wall, "jump", "nobody")] {
@@ -107,10 +107,10 @@ fn a_clock_jump_on_the_shared_store_gives_two_holders_only_with_wall_clock_expir
 }
 
 #[test]
-fn the_showcase_shows_the_rejection() {
-    let showcase = ENTRY.info.showcase;
-    let mut session = Locks::new(&ENTRY).commands((showcase.commands)()).session_at_ms(0);
-    testkit::scene::check(&mut session, showcase.still_us);
+fn the_key_moment_shows_the_rejection() {
+    let mut session = testkit::scene::key_moment(&ENTRY);
+    session.seek(0);
+    testkit::scene::check(&mut session, 7_700_000);
     testkit::scene::save(&session, "lock-key");
     let stage = session.stage();
     assert!(stage.messages.iter().filter_map(|it| it.label.as_ref()).any(|label| label.text == "rejected: 1 < 2"));
@@ -120,7 +120,7 @@ fn the_showcase_shows_the_rejection() {
 #[test]
 fn the_lab_opens_with_a_holder_that_keeps_its_lease() {
     for store in ["single", "replicated", "majority"] {
-        let scenario = opening().set(&format!("store={store}"));
+        let scenario = watched().set(&format!("store={store}"));
         assert_eq!(scenario.run_until_ms(20_000).metric("acquired"), 1, "{store}");
         let session = scenario.session_at_opening();
         assert!(session.stage().nodes[0].in_charge, "{store}");
@@ -129,9 +129,9 @@ fn the_lab_opens_with_a_holder_that_keeps_its_lease() {
 
 #[test]
 fn the_first_button_gives_two_holders_within_ten_seconds_whenever_it_is_pressed() {
-    let patience_ms = (10_000.0 * ENTRY.info.speed) as u64;
+    let patience_ms = (10_000.0 * ENTRY.info.opening.speed) as u64;
     for pressed_ms in (800..5_000).step_by(130) {
-        let session = opening().at_ms(pressed_ms, cmd::pause("c1")).session_at_ms(pressed_ms + patience_ms);
+        let session = watched().at_ms(pressed_ms, cmd::pause("c1")).session_at_ms(pressed_ms + patience_ms);
         let goal = session.goal();
         let third_step = goal.done.get(2).unwrap_or(&goal.title);
         assert_eq!(third_step, "Two workers think they hold the lock.", "{pressed_ms} ms");
@@ -171,7 +171,7 @@ fn each_bug_has_its_callout() {
 #[test]
 fn the_layout_holds_for_every_kind_of_store() {
     for store in ["single", "replicated", "majority"] {
-        let scenario = opening().set(&format!("store={store}")).at_ms(1_600, cmd::pause("c1"));
+        let scenario = watched().set(&format!("store={store}")).at_ms(1_600, cmd::pause("c1"));
         let mut session = scenario.at_ms(7_000, cmd::resume("c1")).at_ms(8_000, cmd::crash("n1")).session_at_ms(0);
         testkit::scene::check(&mut session, 7_380_000);
         testkit::scene::save(&session, &format!("lock-{store}"));
@@ -181,7 +181,7 @@ fn the_layout_holds_for_every_kind_of_store() {
 
 #[test]
 fn an_added_node_is_another_worker() {
-    let scenario = opening().at_ms(800, cmd::add_node("n2")).at_ms(800, cmd::remove_node("c2"));
+    let scenario = watched().at_ms(800, cmd::add_node("n2")).at_ms(800, cmd::remove_node("c2"));
     let mut session = scenario.at_ms(1_200, cmd::crash("c1")).session_at_ms(900);
     testkit::scene::check(&mut session, 6_000_000);
     assert_eq!(values(&session.stage().scene.unwrap().cards[2]), ["Worker C", "2"]);

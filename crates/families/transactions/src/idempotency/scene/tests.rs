@@ -2,7 +2,7 @@
 
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, message_labels, save, scene, values,
 };
 
 use super::*;
@@ -40,10 +40,10 @@ fn a_retry_with_a_key_is_charged_once() {
 }
 
 #[test]
-fn the_showcase_ends_with_a_double_charge() {
-    let mut session = still(&ENTRY);
+fn the_key_moment_ends_with_a_double_charge() {
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
-    for time_us in [ENTRY.info.showcase.still_us, ENTRY.info.showcase.until_us] {
+    for time_us in [1_325_000, 1_390_000] {
         session.seek(time_us);
         assert_eq!(callout_title(&session), "Alice was charged twice.");
         assert_eq!(values(&card(&session, "c1")), ["$50", "2 × $50"]);

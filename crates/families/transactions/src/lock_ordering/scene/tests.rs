@@ -2,7 +2,7 @@
 
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, headline_values, problems, save, scene, still, title, values,
+    bug_run, callout_id, callout_title, card, headline_values, key_moment, problems, save, scene, title, values,
 };
 
 use super::*;
@@ -33,8 +33,8 @@ fn cycle(scene: &Scene) -> Vec<(usize, usize)> {
 }
 
 #[test]
-fn the_showcase_ends_in_a_closed_red_loop() {
-    let session = still(&ENTRY);
+fn the_key_moment_ends_in_a_closed_red_loop() {
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     let scene = scene(&session);
     let texts: Vec<_> = graph(&scene).tiles.iter().map(|tile| tile.text.as_str()).collect();

@@ -2,7 +2,7 @@
 
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, message_labels, save, values,
 };
 
 use super::super::{ENTRY, Op};
@@ -71,8 +71,8 @@ fn the_previous_order_stays_until_a_new_one_is_on_disk() {
 }
 
 #[test]
-fn the_showcase_ends_on_the_way_back() {
-    let session = still(&ENTRY);
+fn the_key_moment_ends_on_the_way_back() {
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_title(&session), "Shipping declined order 1.");
     assert_eq!(message_labels(&session), ["refund $40"]);
@@ -81,16 +81,16 @@ fn the_showcase_ends_on_the_way_back() {
 #[test]
 fn the_first_button_is_declined_within_ten_seconds_whenever_it_is_pressed() {
     for pressed_ms in (40..600).step_by(70) {
-        let scenario = Scenario::<SagaLab>::opening(&ENTRY).at_ms(pressed_ms, cmd::request("n1", Op::FailingOrder(3)));
-        let title = callout_title(&scenario.session_at_ms(pressed_ms + (5_000.0 * ENTRY.info.speed) as u64));
+        let scenario = Scenario::<SagaLab>::of_story(&ENTRY).at_ms(pressed_ms, cmd::request("n1", Op::FailingOrder(3)));
+        let title = callout_title(&scenario.session_at_ms(pressed_ms + (5_000.0 * ENTRY.info.opening.speed) as u64));
         assert!(title.starts_with("Shipping declined"), "{pressed_ms} ms: {title}");
     }
 }
 
 #[test]
 fn no_other_order_follows_the_first_button_until_orders_are_released() {
-    let commands = (ENTRY.info.actions[0].commands)().into_iter().map(|command| command.at_ms(400));
-    let scenario = Scenario::<SagaLab>::opening(&ENTRY).commands(commands);
+    let commands = (ENTRY.info.guide.actions[0].commands)().into_iter().map(|command| command.at_ms(400));
+    let scenario = Scenario::<SagaLab>::of_story(&ENTRY).commands(commands);
     let newest = |scenario: &Scenario<SagaLab>| scenario.run_until_ms(3_000).node("n1").db.newest;
     assert_eq!(newest(&scenario), 2);
     assert_eq!(newest(&scenario.at_ms(2_000, cmd::set_text("hold-orders", "off"))), 4);
@@ -98,12 +98,12 @@ fn no_other_order_follows_the_first_button_until_orders_are_released() {
 
 #[test]
 fn each_button_of_a_plain_opening_ends_in_a_refund_within_five_seconds() {
-    let mut session = Scenario::<SagaLab>::opening(&ENTRY).session_at_ms(0).run().into_plain().unwrap().open().unwrap();
+    let mut session = Scenario::<SagaLab>::opening(&ENTRY).session_at_ms(0);
     session.seek(200_000);
 
     for step in 1..=2 {
         session.execute_all(&session.goal().actions[0].1).unwrap();
-        session.advance(session.time_us() + (5e6 * ENTRY.info.speed) as u64, u32::MAX);
+        session.advance(session.time_us() + (5e6 * ENTRY.info.opening.speed) as u64, u32::MAX);
         assert_eq!(session.goal().done.len(), step);
         assert_eq!(values(&card(&session, "n2"))[0], "refunded $40");
     }
@@ -131,7 +131,7 @@ fn the_layout_holds_in_both_styles() {
         ("opening", "fail-at=none"),
         ("choreographed", "style=choreographed step-order=reserve-first fail-at=shipping"),
     ] {
-        let mut session = Scenario::<SagaLab>::opening(&ENTRY).set(settings).session_at_ms(0);
+        let mut session = Scenario::<SagaLab>::of_story(&ENTRY).set(settings).session_at_ms(0);
         check(&mut session, 860_000);
         save(&session, name);
     }

@@ -2,7 +2,9 @@
 
 use lab::prelude::CallOutcome::{Failed, Ok, Waiting};
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, check, headline_values, press_first_button, save, still, title, values};
+use testkit::scene::{
+    bug_run, callout_id, check, headline_values, key_moment, press_first_button, save, title, values,
+};
 
 use super::*;
 use crate::commitment::Transfer;
@@ -77,8 +79,8 @@ fn after_a_total_failure_the_banks_wait_for_every_node() {
 }
 
 #[test]
-fn the_showcase_shows_a_split_decision() {
-    let session = still(&ENTRY);
+fn the_key_moment_shows_a_split_decision() {
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     let scene = session.stage().scene.unwrap();
     assert_eq!(scene.callout.as_ref().unwrap().key.id, "split-decision");
@@ -109,7 +111,7 @@ fn the_bug_run_ends_at_the_split() {
 
 #[test]
 fn the_guide_leads_to_the_split_whenever_its_first_button_is_pressed() {
-    let patience_us = (10_000_000.0 * ENTRY.info.speed) as u64;
+    let patience_us = (10_000_000.0 * ENTRY.info.opening.speed) as u64;
     let opening_ms = Banks::opening(&ENTRY).session_at_ms(0).opening_us().div_ceil(1_000);
     for pressed_ms in (opening_ms..1_500).step_by(23) {
         let mut session = Banks::opening(&ENTRY).session_at_ms(pressed_ms);

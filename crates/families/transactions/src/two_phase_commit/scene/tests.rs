@@ -15,8 +15,8 @@ fn one_transfer(to: &[u32]) -> Banks {
     Scenario::new(&ENTRY).set("latency-ms=10 transfer-every-ms=0").at_ms(0, cmd::request("n1", transfer))
 }
 
-fn opening() -> Banks {
-    Scenario::opening(&ENTRY)
+fn watched() -> Banks {
+    Scenario::of_story(&ENTRY)
 }
 
 /// Returns the scene at a time, and saves its picture under `name`.
@@ -102,27 +102,27 @@ fn a_bank_that_is_cut_off_asks_a_peer_or_with_the_bug_loses_money() {
 }
 
 #[test]
-fn the_showcase_shows_blocking() {
-    let showcase = ENTRY.info.showcase;
-    let mut session = Banks::new(&ENTRY).commands((showcase.commands)()).session_at_ms(0);
-    testkit::scene::check(&mut session, showcase.still_us);
+fn the_key_moment_shows_blocking() {
+    let mut session = testkit::scene::key_moment(&ENTRY);
+    session.seek(0);
+    testkit::scene::check(&mut session, 1_551_000);
     testkit::scene::save(&session, "2pc-key");
     assert_eq!(callout_id(&session), "coordinator-down");
 }
 
 #[test]
 fn the_first_button_ends_a_transfer_within_ten_seconds_whenever_it_is_pressed() {
-    let patience_ms = (10_000.0 * ENTRY.info.speed) as u64;
+    let patience_ms = (10_000.0 * ENTRY.info.opening.speed) as u64;
     for pressed_ms in (100..1_000).step_by(37) {
-        let commands = (ENTRY.info.actions[0].commands)().into_iter().map(|command| command.at_ms(pressed_ms));
-        let session = opening().commands(commands).session_at_ms(pressed_ms + patience_ms);
+        let commands = (ENTRY.info.guide.actions[0].commands)().into_iter().map(|command| command.at_ms(pressed_ms));
+        let session = watched().commands(commands).session_at_ms(pressed_ms + patience_ms);
         assert_eq!(session.goal().done.len(), 1, "{pressed_ms} ms");
     }
 }
 
 #[test]
 fn each_step_of_the_guide_holds_its_decision() {
-    let mut session = opening().session_at_ms(0).run().into_plain().unwrap().open().unwrap();
+    let mut session = Banks::opening(&ENTRY).session_at_ms(0);
     session.go_to_opening();
 
     let steps =
@@ -159,7 +159,7 @@ fn each_bug_has_its_callout() {
 #[test]
 fn the_layout_holds_for_any_number_of_banks() {
     for banks in [2, 4, 8] {
-        let scenario = opening().set(&format!("participants={banks}"));
+        let scenario = watched().set(&format!("participants={banks}"));
         let scenario = scenario.at_ms(300, cmd::set(Config::STALL, true)).at_ms(520, cmd::crash("n1"));
         let mut session = scenario.at_ms(800, cmd::restart("n1")).session_at_ms(0);
         testkit::scene::check(&mut session, 700_000);
@@ -170,7 +170,7 @@ fn the_layout_holds_for_any_number_of_banks() {
 
 #[test]
 fn nodes_can_be_added_and_removed() {
-    let scenario = opening().at_ms(10, cmd::add_node("n6")).at_ms(10, cmd::remove_node("n3"));
+    let scenario = watched().at_ms(10, cmd::add_node("n6")).at_ms(10, cmd::remove_node("n3"));
     let mut session = scenario.clone().session_at_ms(20);
     testkit::scene::check(&mut session, 600_000);
     assert_eq!(values(&session.stage().scene.unwrap().cards[4]), ["$100", "", ""]);

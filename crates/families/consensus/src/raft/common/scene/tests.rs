@@ -3,7 +3,7 @@
 use lab::prelude::*;
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, callout_title, scene, still};
+use testkit::scene::{bug_run, callout_id, callout_title, key_moment, scene};
 
 use super::super::{RaftLab, put};
 use crate::raft::{self, Op};
@@ -66,7 +66,7 @@ fn an_election_shows_its_votes_in_slow_motion() {
 
 #[test]
 fn a_deposed_leader_wears_an_invalid_crown_until_it_steps_down() {
-    let mut session = still(&raft_election::ENTRY);
+    let mut session = key_moment(&raft_election::ENTRY);
     testkit::scene::save(&session, "election-key");
     assert_eq!(callout_title(&session), "n3 still takes writes, but cannot commit them.");
     let (valid, invalid): (Vec<_>, Vec<_>) = crowns(&session).into_iter().partition(|crown| crown.2);
@@ -82,7 +82,7 @@ fn a_deposed_leader_wears_an_invalid_crown_until_it_steps_down() {
 
 #[test]
 fn the_partition_has_a_committed_write_on_one_side_and_a_stuck_one_on_the_other() {
-    let session = still(&raft_election::ENTRY);
+    let session = key_moment(&raft_election::ENTRY);
     let cards = scene(&session).cards;
 
     let client = |node: usize| (&*cards[node].rows[0].value, &*cards[node].status.as_ref().unwrap().text);
@@ -141,7 +141,7 @@ fn a_write_is_pending_until_a_majority_acknowledges_it() {
 
 #[test]
 fn entries_on_a_minority_are_at_risk_and_then_dropped() {
-    let mut session = still(&raft_log::ENTRY);
+    let mut session = key_moment(&raft_log::ENTRY);
     testkit::scene::save(&session, "log-key");
     assert_eq!(callout_title(&session), "n3 still takes writes, but cannot commit them.");
     let at_risk = cells(&session, 2, CellState::AtRisk);
@@ -229,11 +229,11 @@ fn each_bug_gets_a_callout_and_fits_the_stage() {
 }
 
 #[test]
-fn showcases_and_extreme_clusters_fit_the_stage() {
-    for entry in [&raft_election::ENTRY, &raft_log::ENTRY] {
-        let mut session = still(entry);
+fn key_moments_and_extreme_clusters_fit_the_stage() {
+    for (entry, until_us) in [(&raft_election::ENTRY, 1_400_000), (&raft_log::ENTRY, 1_700_000)] {
+        let mut session = key_moment(entry);
         session.seek(0);
-        testkit::scene::check(&mut session, entry.info.showcase.until_us);
+        testkit::scene::check(&mut session, until_us);
     }
 
     let grown = log_lab().at_ms(300, cmd::add_node("n6")).at_ms(310, cmd::request("n3", Op::AddServer(NodeId(7))));

@@ -2,15 +2,15 @@
 
 use session::Session;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, play_ms, press_first_button,
-    save, scene, step_to_callout, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, message_labels, play_ms,
+    press_first_button, save, scene, step_to_callout, values,
 };
 use view::scene::CellState;
 
 use super::*;
 
 fn cut_off() -> Scenario<ShopLab> {
-    Scenario::opening(&ENTRY).at_ms(1_500, cmd::partition(&[&["n1"], &["n2", "n3"]]))
+    Scenario::of_story(&ENTRY).at_ms(1_500, cmd::partition(&[&["n1"], &["n2", "n3"]]))
 }
 
 fn red_seats(session: &Session, site: usize) -> Vec<String> {
@@ -20,7 +20,7 @@ fn red_seats(session: &Session, site: usize) -> Vec<String> {
 
 #[test]
 fn a_healthy_shop_asks_before_it_sells() {
-    let session = Scenario::<ShopLab>::opening(&ENTRY).session_at_ms(1_225);
+    let session = Scenario::<ShopLab>::of_story(&ENTRY).session_at_ms(1_225);
     save(&session, "opening");
     assert_eq!(message_labels(&session), ["seat 4 free?"; 2]);
     assert_eq!(headline_values(&session), ["0", "0"]);
@@ -38,7 +38,7 @@ fn the_cp_store_turns_the_isolated_sites_customers_away() {
 
 #[test]
 fn a_seat_sold_twice_is_red_on_both_sides() {
-    let session = still(&ENTRY);
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_title(&session), "Seat 6 was sold twice.");
     for site in 0..3 {
@@ -58,7 +58,7 @@ fn a_double_sale_stays_in_view_after_a_long_partition() {
 #[test]
 fn the_buttons_lead_to_an_apology_whenever_they_are_pressed() {
     for start_ms in (280..1_200).step_by(70) {
-        let mut session = Scenario::<ShopLab>::opening(&ENTRY).session_at_ms(start_ms);
+        let mut session = Scenario::<ShopLab>::of_story(&ENTRY).session_at_ms(start_ms);
         press_first_button(&mut session);
         play_ms(&mut session, 700);
         assert_eq!(session.goal().title, "n1 turned a customer away.", "{start_ms}");
@@ -73,12 +73,12 @@ fn the_buttons_lead_to_an_apology_whenever_they_are_pressed() {
 
 #[test]
 fn a_missed_moment_stalls_the_hints() {
-    let mut sold_out = Scenario::<ShopLab>::opening(&ENTRY).set("stock=6").session_at_ms(30_000);
+    let mut sold_out = Scenario::<ShopLab>::of_story(&ENTRY).set("stock=6").session_at_ms(30_000);
     press_first_button(&mut sold_out);
     play_ms(&mut sold_out, 3_600);
     assert!(sold_out.goal().can_stall(|_| true) && sold_out.time_us() >= sold_out.goal_deadline_us());
 
-    let mut hasty = Scenario::<ShopLab>::opening(&ENTRY).set("seating=general").session_at_ms(250);
+    let mut hasty = Scenario::<ShopLab>::of_story(&ENTRY).set("seating=general").session_at_ms(250);
     press_first_button(&mut hasty);
     play_ms(&mut hasty, 1_500);
     press_first_button(&mut hasty);
@@ -115,7 +115,7 @@ fn the_story_fits_every_window() {
 #[test]
 fn the_smallest_and_largest_shops_fit_every_window() {
     for (name, settings) in [("smallest", "stock=1 store=ap seating=general"), ("largest", "nodes=7 read-percent=25")] {
-        let shop = Scenario::<ShopLab>::opening(&ENTRY).set(settings).at_ms(100, crate::cap::lab::cut_london_off());
+        let shop = Scenario::<ShopLab>::of_story(&ENTRY).set(settings).at_ms(100, crate::cap::lab::cut_london_off());
         let mut session = shop.session_at_ms(0);
         check(&mut session, 3_000_000);
         save(&session, name);

@@ -3,12 +3,15 @@
 use lab::prelude::Mark;
 use session::Session;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, save, scene, step_to_callout, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, save, scene, step_to_callout, values,
 };
 
-use super::super::{INFO, SLOW_LINK_MS};
+use super::super::INFO;
 use super::*;
 use crate::consistency_models::Op;
+
+/// The latency of the slow link from Alice's replica to Carol's.
+const SLOW_LINK_MS: u64 = 800;
 
 const OUT_OF_ORDER: &str = "Carol sees an answer, but no question.";
 
@@ -44,22 +47,22 @@ fn the_threads_pane_says_that_a_client_has_moved_on() {
 }
 
 #[test]
-fn the_showcase_ends_on_an_answer_without_its_question() {
-    let mut session = still(&ENTRY);
+fn the_key_moment_ends_on_an_answer_without_its_question() {
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
     assert_window(&session, "c2", ["Lunch today?", "Yes, at noon!", ""]);
     assert_window(&session, "c3", ["no question", "Yes, at noon!", ""]);
     assert_eq!(card(&session, "c3").rows[0].mark, Mark::Wrong);
     assert!(scene(&session).headlines[0].warning);
-    session.seek(INFO.showcase.until_us);
+    session.seek(700_000);
     assert_eq!(callout_title(&session), OUT_OF_ORDER);
 }
 
 #[test]
 fn the_first_button_shows_the_anomaly_within_ten_seconds() {
-    let ten_seconds_ms = (10_000.0 * INFO.speed) as u64;
+    let ten_seconds_ms = (10_000.0 * INFO.opening.speed) as u64;
     for press_ms in (0..4_000).step_by(130) {
-        let commands = (INFO.actions[0].commands)().into_iter().map(|command| command.at_ms(press_ms));
+        let commands = (INFO.guide.actions[0].commands)().into_iter().map(|command| command.at_ms(press_ms));
         let run = Scenario::<TalkLab>::opening(&ENTRY).commands(commands).run_until_ms(press_ms + ten_seconds_ms);
         assert!(run.metric("replies-without-comment") > 0, "pressed at {press_ms} ms");
     }

@@ -3,8 +3,8 @@
 use lab::prelude::{CellState, Content, Mark};
 use session::Session;
 use testkit::scene::{
-    act_on_board, bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene,
-    step_to_callout, step_until, still, values,
+    act_on_board, bug_run, callout_id, callout_title, card, check, headline_values, key_moment, message_labels, save,
+    scene, step_to_callout, step_until, values,
 };
 
 use super::*;
@@ -38,8 +38,8 @@ fn table(session: &Session) -> Vec<String> {
 }
 
 #[test]
-fn the_showcase_ends_with_two_stale_snapshots_and_nobody_on_call() {
-    let session = still(&ENTRY);
+fn the_key_moment_ends_with_two_stale_snapshots_and_nobody_on_call() {
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_id(&session), "nobody-on-call");
     assert_eq!(table(&session), ["alice|(on call)|off|", "bob|(on call)|off|"]);
@@ -152,7 +152,7 @@ fn the_boards_button_updates_the_table_that_is_shown() {
 fn the_hints_lead_from_write_skew_to_one_doctor_on_call() {
     for seed in 1..=6 {
         let mut session = opening().seed(seed).session_at_ms(300);
-        for hint in INFO.hints {
+        for hint in INFO.guide.hints {
             for command in session.goal().actions.iter().flat_map(|action| &action.1) {
                 session.execute(command).unwrap();
             }

@@ -54,11 +54,11 @@ fn the_job_and_the_crash_markers_make_sense_without_labels() {
 }
 
 #[test]
-fn the_showcase_ends_with_the_double_charge() {
-    let showcase = ENTRY.info.showcase;
-    let scenario = Scenario::new(&ENTRY).commands((showcase.commands)());
-    for time_us in [showcase.still_us, showcase.until_us] {
-        assert_callout(&scenario, time_us / 1_000, "showcase", "Event 3 was charged twice.");
+fn the_key_moment_ends_with_the_double_charge() {
+    let mut session = testkit::scene::key_moment(&ENTRY);
+    for time_us in [4_800_000, 5_000_000] {
+        testkit::scene::check(&mut session, time_us);
+        assert_eq!(testkit::scene::callout_title(&session), "Event 3 was charged twice.");
     }
 }
 

@@ -3,21 +3,21 @@
 use lab::prelude::{CellState, Content};
 use session::{BoardEffect, Run, Session};
 use testkit::scene::{
-    callout_id, callout_title, check, headline_values, message_labels, problems, save, scene, step_until, still,
+    callout_id, callout_title, check, headline_values, key_moment, message_labels, problems, save, scene, step_until,
 };
 
 use super::*;
 
-fn opening() -> Scenario<PubSubLab> {
-    Scenario::opening(&ENTRY)
+fn watched() -> Scenario<PubSubLab> {
+    Scenario::of_story(&ENTRY).set("consumers=2 partitions=3")
 }
 
 #[test]
 fn every_situation_is_explained_and_drawn_cleanly() {
-    let crash = || opening().at_ms(7_000, cmd::crash("c1"));
+    let crash = || watched().at_ms(7_000, cmd::crash("c1"));
     let unclean = last_in_sync_replica_fails().variant("unclean-election");
     let situations = [
-        ("opening", opening(), 4_500, ""),
+        ("opening", watched(), 4_500, ""),
         ("key", crash(), 7_600, "Billing 1 crashed before committing."),
         ("twice", crash(), 9_400, "Billing processed the red orders again."),
         ("skipped", crash_during_work().variant("commits-before-work"), 4_000, "Billing skipped 3 orders."),
@@ -55,7 +55,7 @@ fn a_consumer_that_is_cut_off_is_a_zombie_until_it_rejoins() {
 
 #[test]
 fn every_cursor_names_its_group() {
-    let labels = first_row_cursors(&opening().set("groups=2"), 4_500);
+    let labels = first_row_cursors(&watched().set("groups=2"), 4_500);
     assert_eq!(labels, ["billing commit", "search commit", "billing read", "search read"]);
 }
 
@@ -79,14 +79,14 @@ fn a_subscriber_that_has_not_read_a_partition_has_no_read_cursor_there() {
 
 #[test]
 fn the_pane_names_partitions_as_the_stage_does() {
-    let pane = format!("{:?}", opening().session_at_ms(4_500).pane("offsets", &view::PaneQuery::default()));
+    let pane = format!("{:?}", watched().session_at_ms(4_500).pane("offsets", &view::PaneQuery::default()));
     assert!(pane.contains("P0") && !pane.contains("t0p0"), "{pane}");
 }
 
 #[test]
 fn a_crash_causes_a_redelivery_whenever_it_comes() {
     for time_ms in (4_500..8_100).step_by(300) {
-        let run = opening().at_ms(time_ms, cmd::crash("c1")).run_until_ms(time_ms + 3_000);
+        let run = watched().at_ms(time_ms, cmd::crash("c1")).run_until_ms(time_ms + 3_000);
         assert!(run.metric("redelivered") > 0, "at {time_ms} ms");
     }
 }
@@ -138,7 +138,7 @@ fn one_published_order_reaches_two_subscribers() {
     assert_eq!(orders(&session), ["order 1", "#1", "#1"]);
     assert_eq!(headline_values(&session), ["1", "2"]);
     assert_eq!(callout_title(&session), "Every subscriber has order 1.");
-    save(&still(&ENTRY), "fan-out");
+    save(&key_moment(&ENTRY), "fan-out");
 }
 
 #[test]
@@ -171,7 +171,7 @@ fn the_boards_button_publishes_and_many_orders_fit() {
 
     for groups in [1, 4] {
         let settings = format!("offsets=off partitions=1 consumers=1 groups={groups}");
-        check(&mut opening().set(&settings).session_at_ms(0), 2_000_000);
+        check(&mut watched().set(&settings).session_at_ms(0), 2_000_000);
     }
     let three = quiet("offsets=off partitions=1 consumers=1 groups=3").at_ms(500, publish("finn", 2));
     assert_eq!(testkit::scene::card(&three.session_at_ms(2_000), "c3").rows[0].value, "2 orders");
@@ -179,7 +179,7 @@ fn the_boards_button_publishes_and_many_orders_fit() {
 
 #[test]
 fn several_partitions_keep_their_offsets() {
-    assert_eq!(first_row_cursors(&opening().set("offsets=off"), 4_500), ["billing commit", "billing read"]);
+    assert_eq!(first_row_cursors(&watched().set("offsets=off"), 4_500), ["billing commit", "billing read"]);
 }
 
 #[test]

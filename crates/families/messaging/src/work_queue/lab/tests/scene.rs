@@ -5,14 +5,14 @@ use lab::prelude::{CellState, Content, Scene, Strip};
 use session::{Run, Session};
 use testkit::Scenario;
 use testkit::scene::{
-    act_on_board, callout_id, card, check, headline_values, save, scene, step_to_callout, step_until, still,
+    act_on_board, callout_id, card, check, headline_values, key_moment, save, scene, step_to_callout, step_until,
 };
 
 use super::{ENTRY, QueueLab, poison, publish, slow};
 
 /// Returns the run that the page opens with.
-fn opening() -> Scenario<QueueLab> {
-    Scenario::opening(&ENTRY)
+fn watched() -> Scenario<QueueLab> {
+    Scenario::of_story(&ENTRY).set("buffer=5")
 }
 
 fn row(scene: &Scene, label: &str) -> Strip {
@@ -21,10 +21,10 @@ fn row(scene: &Scene, label: &str) -> Strip {
 }
 
 #[test]
-fn the_showcase_ends_with_a_redelivery() {
-    let mut session = still(&ENTRY);
+fn the_key_moment_ends_with_a_redelivery() {
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
-    for time_us in [ENTRY.info.showcase.still_us, ENTRY.info.showcase.until_us] {
+    for time_us in [3_320_000, 3_600_000] {
         session.seek(time_us);
         assert_eq!(callout_id(&session), "lease-expired");
     }
@@ -33,20 +33,20 @@ fn the_showcase_ends_with_a_redelivery() {
 #[test]
 fn a_crash_brings_a_job_back_within_ten_seconds_of_viewing() {
     for press_ms in (400..2_400).step_by(170) {
-        let mut session = opening().at_ms(press_ms, cmd::crash("c1")).session_at_ms(press_ms);
+        let mut session = watched().at_ms(press_ms, cmd::crash("c1")).session_at_ms(press_ms);
         let orphaned = step_to_callout(&mut session, "job-orphaned", 15_000_000);
         if press_ms == 740 {
             save(&session, "orphan");
         }
         assert!(matches!(row(&orphaned, "In progress").cells[0].state, CellState::Leased { .. }));
         assert!(step_to_callout(&mut session, "lease-expired", 15_000_000).key_moment);
-        assert!((session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.speed < 8e6);
+        assert!((session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.opening.speed < 8e6);
     }
 }
 
 #[test]
 fn the_buttons_show_a_dead_letter_and_backpressure() {
-    let mut session = opening().session_at_ms(2_000);
+    let mut session = watched().session_at_ms(2_000);
     save(&session, "opening");
     assert_eq!(scene(&session).callout, None);
     let press = |session: &mut Session, text| {
@@ -70,10 +70,10 @@ fn the_buttons_show_a_dead_letter_and_backpressure() {
 #[test]
 fn each_variant_has_a_callout_that_the_correct_queue_never_gets() {
     for (variant, scenario, id) in [
-        ("auto-ack", opening().at_ms(1_000, cmd::crash("c1")), "job-lost"),
-        ("requeues-forever", opening().at_ms(100, poison()), "poison-job"),
-        ("greedy-prefetch", opening().set("ack-timeout-ms=60000").at_ms(100, slow("c2", 10)), "hoarding"),
-        ("unbounded-buffer", opening().at_ms(500, publish(40)), "unbounded-backlog"),
+        ("auto-ack", watched().at_ms(1_000, cmd::crash("c1")), "job-lost"),
+        ("requeues-forever", watched().at_ms(100, poison()), "poison-job"),
+        ("greedy-prefetch", watched().set("ack-timeout-ms=60000").at_ms(100, slow("c2", 10)), "hoarding"),
+        ("unbounded-buffer", watched().at_ms(500, publish(40)), "unbounded-backlog"),
     ] {
         let mut session = scenario.clone().variant(variant).session_at_ms(0);
         step_to_callout(&mut session, id, 15_000_000);
@@ -86,7 +86,7 @@ fn each_variant_has_a_callout_that_the_correct_queue_never_gets() {
 
 #[test]
 fn a_crashed_broker_shows_the_jobs_on_its_disk() {
-    let mut session = opening().at_ms(100, publish(5)).at_ms(300, cmd::crash("n1")).session_at_ms(0);
+    let mut session = watched().at_ms(100, publish(5)).at_ms(300, cmd::crash("n1")).session_at_ms(0);
     assert_eq!(row(&step_to_callout(&mut session, "broker-down", 15_000_000), "Waiting").cells.len(), 5);
     save(&session, "broker-down");
 }
@@ -94,9 +94,9 @@ fn a_crashed_broker_shows_the_jobs_on_its_disk() {
 #[test]
 fn the_scene_fits_every_window() {
     for (name, scenario) in [
-        ("usual", opening()),
-        ("smallest", opening().set("consumers=1 buffer=0 when-full=reject")),
-        ("largest", opening().set("consumers=8 buffer=2000 prefetch=20").at_ms(200, publish(300))),
+        ("usual", watched()),
+        ("smallest", watched().set("consumers=1 buffer=0 when-full=reject")),
+        ("largest", watched().set("consumers=8 buffer=2000 prefetch=20").at_ms(200, publish(300))),
     ] {
         let eventful = scenario.at_ms(100, poison()).at_ms(1_000, cmd::crash("c1")).at_ms(2_000, publish(20));
         let mut session = eventful.session_at_ms(0);

@@ -16,8 +16,8 @@ fn table(settings: &str) -> Scenario<QueueLab> {
     quiet("source=table").set(settings)
 }
 
-fn opening() -> Scenario<QueueLab> {
-    Scenario::opening(&ENTRY).set("source=table")
+fn watched() -> Scenario<QueueLab> {
+    Scenario::of_story(&ENTRY).set("buffer=5").set("source=table")
 }
 
 #[test]
@@ -105,7 +105,7 @@ fn violates_settled_when_nobody_polls() {
 
 #[test]
 fn the_scene_explains_a_stranded_row() {
-    let mut session = opening().at_ms(1_200, cmd::crash("c1")).session_at_ms(0);
+    let mut session = watched().at_ms(1_200, cmd::crash("c1")).session_at_ms(0);
     step_to_callout(&mut session, "job-stuck", 15_000_000);
     session.seek(2_000_000);
     save(&session, "table-stranded");
@@ -114,25 +114,25 @@ fn the_scene_explains_a_stranded_row() {
 
 #[test]
 fn the_scene_explains_empty_scans() {
-    let mut session = opening().set("publish-every-ms=0").session_at_ms(0);
+    let mut session = watched().set("publish-every-ms=0").session_at_ms(0);
     step_to_callout(&mut session, "empty-polls", 15_000_000);
     save(&session, "table-idle");
 }
 
 #[test]
 fn only_the_bug_shows_a_double_claim() {
-    let mut session = opening().variant(BUG).session_at_ms(0);
+    let mut session = watched().variant(BUG).session_at_ms(0);
     assert!(step_to_callout(&mut session, "double-claim", 15_000_000).key_moment);
     session.seek(session.time_us() + 200_000);
     save(&session, "table-double-claim");
     check(&mut session, 4_000_000);
-    assert!(!step_until(&mut opening().session_at_ms(0), 6_000_000, |it| callout_id(it) == "double-claim"));
+    assert!(!step_until(&mut watched().session_at_ms(0), 6_000_000, |it| callout_id(it) == "double-claim"));
 }
 
 #[test]
 fn the_table_fits_every_window() {
     for settings in ["consumers=3", "consumers=1 buffer=0 when-full=reject", "consumers=8 buffer=2000"] {
-        let eventful = opening().set(settings).at_ms(100, poison()).at_ms(1_200, cmd::crash("c1"));
+        let eventful = watched().set(settings).at_ms(100, poison()).at_ms(1_200, cmd::crash("c1"));
         let eventful = eventful.at_ms(2_000, publish(20)).at_ms(4_500, cmd::crash("n1"));
         check(&mut eventful.session_at_ms(0), 5_000_000);
     }

@@ -5,7 +5,7 @@ use lab::prelude::{Content, Lanes};
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    act_on_board, callout_id, callout_title, check, headline_values, save, scene, step_to_callout, still,
+    act_on_board, callout_id, callout_title, check, headline_values, key_moment, save, scene, step_to_callout,
 };
 
 use super::{BackupLab, ENTRY, drop_table, restore};
@@ -27,10 +27,10 @@ fn texts(session: &Session, lane: usize) -> Vec<String> {
 }
 
 #[test]
-fn the_showcase_ends_with_the_replica_dropping_the_table() {
-    let mut session = still(&ENTRY);
+fn the_key_moment_ends_with_the_replica_dropping_the_table() {
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
-    for time_us in [ENTRY.info.showcase.still_us, ENTRY.info.showcase.until_us] {
+    for time_us in [14_200_000, 14_600_000] {
         session.seek(time_us);
         assert_eq!(callout_id(&session), "drop-replicated");
     }

@@ -5,19 +5,19 @@ use lab::prelude::{CellState, Content};
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    act_on_board, callout_id, check, headline_values, press_first_button, problems, save, scene, step_until, still,
+    act_on_board, callout_id, check, headline_values, key_moment, press_first_button, problems, save, scene, step_until,
 };
 
 use super::{ENTRY, LimitLab, burst};
 
 /// Returns the run that the page opens with.
-fn opening() -> Scenario<LimitLab> {
-    Scenario::opening(&ENTRY)
+fn watched() -> Scenario<LimitLab> {
+    Scenario::of_story(&ENTRY).set("algorithm=fixed-window")
 }
 
 /// Returns the opening, with the commands of the guide's button for a fixed window.
 fn two_bursts_at_ms(time_ms: u64) -> Scenario<LimitLab> {
-    opening().commands((ENTRY.info.hints[0].actions[0].commands)().into_iter().map(|it| it.at_ms(time_ms)))
+    watched().commands((ENTRY.info.guide.hints[0].actions[0].commands)().into_iter().map(|it| it.at_ms(time_ms)))
 }
 
 /// Returns the texts in a row of the timeline.
@@ -39,7 +39,7 @@ fn check_briefly(session: &mut Session, until_us: u64) {
 
 #[test]
 fn the_figures_hold_an_overrun_while_the_callout_explains_it() {
-    let bursts = opening().at_ms(100, cmd::request("c1", crate::rate_limiting::Op::Straddle));
+    let bursts = watched().at_ms(100, cmd::request("c1", crate::rate_limiting::Op::Straddle));
     let session = bursts.session_at_ms(2_100);
     assert_eq!(callout_id(&session), "boundary-spike");
     assert_eq!(headline_values(&session)[0], "20/10");
@@ -47,12 +47,12 @@ fn the_figures_hold_an_overrun_while_the_callout_explains_it() {
 }
 
 #[test]
-fn the_showcase_ends_with_twice_the_limit() {
-    let mut session = still(&ENTRY);
+fn the_key_moment_ends_with_twice_the_limit() {
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(headline_values(&session)[0], "20/10");
     // Without traffic, the picture stays.
-    for time_us in [ENTRY.info.showcase.still_us, ENTRY.info.showcase.until_us, 60_000_000] {
+    for time_us in [1_340_000, 1_450_000, 60_000_000] {
         session.seek(time_us);
         assert_eq!(callout_id(&session), "boundary-spike");
         assert_eq!(timeline_row(&session, "Total"), ["20 admitted in 1 s"]);
@@ -64,10 +64,10 @@ fn the_showcase_ends_with_twice_the_limit() {
 #[test]
 fn two_bursts_beat_the_limit_within_ten_seconds_of_viewing() {
     for press_ms in (400..2_400).step_by(250) {
-        let mut session = opening().session_at_ms(press_ms);
+        let mut session = watched().session_at_ms(press_ms);
         assert_eq!(scene(&session).callout, None);
         press(&mut session, "Two bursts");
-        let deadline_us = session.time_us() + (9e6 * ENTRY.info.speed) as u64;
+        let deadline_us = session.time_us() + (9e6 * ENTRY.info.opening.speed) as u64;
         assert!(step_until(&mut session, deadline_us, |it| callout_id(it) == "boundary-spike"), "{press_ms}");
         assert!(scene(&session).key_moment);
     }
@@ -82,9 +82,9 @@ fn the_hints_advance_only_while_requests_get_through() {
     };
     // Each button gets three seconds. The store crashes just before the second or the third.
     for (scenario, expected) in [
-        (opening(), [1, 2, 3]),
-        (opening().at_ms(3_300, cmd::crash("n1")), [1, 1, 1]),
-        (opening().at_ms(6_300, cmd::crash("n1")), [1, 2, 2]),
+        (watched(), [1, 2, 3]),
+        (watched().at_ms(3_300, cmd::crash("n1")), [1, 1, 1]),
+        (watched().at_ms(6_300, cmd::crash("n1")), [1, 2, 2]),
     ] {
         let mut session = scenario.session_at_ms(400);
         assert_eq!([(); 3].map(|()| follow(&mut session)), expected);
@@ -93,7 +93,7 @@ fn the_hints_advance_only_while_requests_get_through() {
 
 #[test]
 fn a_burst_empties_the_bucket_and_tokens_drip_back() {
-    let mut session = opening().set("algorithm=token-bucket request-every-ms=0").session_at_ms(1_000);
+    let mut session = watched().set("algorithm=token-bucket request-every-ms=0").session_at_ms(1_000);
     press(&mut session, "+20");
     session.seek(1_420_000);
     let Content::Strips(strips) = scene(&session).board.remove(1).content else { panic!("there is no bucket") };
@@ -103,8 +103,8 @@ fn a_burst_empties_the_bucket_and_tokens_drip_back() {
 
 #[test]
 fn each_situation_has_its_callout() {
-    let edge = opening().set("pattern=edge");
-    let crashed = opening().at_ms(900, cmd::crash("n1"));
+    let edge = watched().set("pattern=edge");
+    let crashed = watched().at_ms(900, cmd::crash("n1"));
     for (name, scenario, id) in [
         ("token-bucket", edge.clone().set("algorithm=token-bucket"), "bucket-empty"),
         ("sliding-log", edge.clone().set("algorithm=sliding-log"), "sliding-window-full"),
@@ -132,7 +132,7 @@ fn each_situation_has_its_callout() {
 
 #[test]
 fn the_scene_fits_every_window() {
-    let mut session = opening().session_at_ms(420);
+    let mut session = watched().session_at_ms(420);
     save(&session, "opening");
     press(&mut session, "Two bursts");
     session.seek(1_210_000);
@@ -142,7 +142,7 @@ fn the_scene_fits_every_window() {
     for (name, settings) in
         [("smallest", "gateways=1 limit=0 window-ms=1"), ("largest", "gateways=8 limit=200 window-ms=59999")]
     {
-        let mut session = opening().set(settings).at_ms(500, burst(210)).session_at_ms(0);
+        let mut session = watched().set(settings).at_ms(500, burst(210)).session_at_ms(0);
         check_briefly(&mut session, 2_000_000);
         save(&session, name);
     }

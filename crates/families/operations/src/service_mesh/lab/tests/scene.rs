@@ -5,8 +5,8 @@ use lab::prelude::Content;
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    act_on_board, callout_id, callout_title, card, check, headline_values, press_first_button, save, scene,
-    step_to_callout, step_until, still, values,
+    act_on_board, callout_id, callout_title, card, check, headline_values, key_moment, press_first_button, save, scene,
+    step_to_callout, step_until, values,
 };
 
 use super::{ALL, ENTRY, MeshLab, drain_and_restore, failing};
@@ -24,10 +24,10 @@ fn save_soon(session: &mut Session, name: &str) {
 }
 
 #[test]
-fn the_showcase_ends_with_traffic_and_no_control_plane() {
-    let mut session = still(&ENTRY);
+fn the_key_moment_ends_with_traffic_and_no_control_plane() {
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
-    for time_us in [ENTRY.info.showcase.still_us, ENTRY.info.showcase.until_us] {
+    for time_us in [2_675_000, 3_200_000] {
         session.seek(time_us);
         assert_eq!(callout_id(&session), "control-plane-down");
         assert_eq!(headline_values(&session), ["100 %", "1.0"]);
@@ -103,7 +103,7 @@ fn each_bug_has_a_callout_that_the_correct_mesh_never_gets() {
 fn the_hints_lead_through_the_opening_run() {
     for press_ms in [240, 730, 1_900] {
         let mut session = opening().session_at_ms(press_ms);
-        for done in 1..=ENTRY.info.hints.len() {
+        for done in 1..=ENTRY.info.guide.hints.len() {
             press_first_button(&mut session);
             let deadline_us = session.time_us() + 3_000_000;
             assert!(step_until(&mut session, deadline_us, |it| it.goal().done.len() == done), "hint {done}");

@@ -4,7 +4,7 @@ use lab::cmd;
 use lab::prelude::{Content, Scene};
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{callout_id, check, headline_values, save, scene, step_to_callout, step_until, still};
+use testkit::scene::{callout_id, check, headline_values, key_moment, save, scene, step_to_callout, step_until};
 use view::PaneQuery;
 use view::pane::Block;
 
@@ -22,10 +22,10 @@ fn roots(scene: &Scene, part: usize) -> Vec<String> {
 }
 
 #[test]
-fn the_showcase_ends_with_an_error_that_has_no_trace() {
-    let mut session = still(&ENTRY);
+fn the_key_moment_ends_with_an_error_that_has_no_trace() {
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
-    for time_us in [ENTRY.info.showcase.still_us, ENTRY.info.showcase.until_us] {
+    for time_us in [8_080_000, 8_200_000] {
         session.seek(time_us);
         assert_eq!(callout_id(&session), "error-not-sampled");
         let scene = scene(&session);
@@ -47,7 +47,10 @@ fn the_first_button_surprises_within_ten_seconds_of_viewing() {
     for press_ms in (5_700..30_000).step_by(1_100) {
         let mut session = opening().at_ms(press_ms, fail(3)).session_at_ms(press_ms);
         assert!(step_to_callout(&mut session, "error-not-sampled", (press_ms + 20_000) * 1_000).key_moment);
-        assert!((session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.speed < 10e6, "pressed at {press_ms} ms");
+        assert!(
+            (session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.opening.speed < 10e6,
+            "pressed at {press_ms} ms"
+        );
     }
 }
 

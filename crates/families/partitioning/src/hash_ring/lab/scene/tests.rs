@@ -1,7 +1,7 @@
 //! The scene at its key moments.
 
 use session::{Run, Session};
-use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, save, scene, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, key_moment, save, scene};
 
 use super::super::ENTRY;
 use super::*;
@@ -59,11 +59,11 @@ fn a_leaving_servers_keys_go_to_one_neighbor_or_with_virtual_nodes_to_several() 
 }
 
 #[test]
-fn the_showcase_ends_on_the_keys_that_moved() {
-    let mut session = still(&ENTRY);
+fn the_key_moment_ends_on_the_keys_that_moved() {
+    let mut session = key_moment(&ENTRY);
     assert_eq!(callout_title(&session), "Only n5 took over keys.");
     save(&session, "key");
-    check(&mut session, ENTRY.info.showcase.until_us);
+    check(&mut session, 1_100_000);
     assert_eq!(callout_title(&session), "Only n5 took over keys.");
 }
 

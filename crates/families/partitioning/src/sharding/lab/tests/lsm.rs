@@ -140,7 +140,7 @@ fn the_background_scans_return_rows() {
 
 #[test]
 fn the_scene_shows_the_runs_that_a_scan_has_merged() {
-    let scenario = Scenario::<ShardingLab>::opening(&ENTRY).set("storage=lsm keys=48");
+    let scenario = Scenario::<ShardingLab>::of_story(&ENTRY).set("storage=lsm keys=48");
     let mut session = scenario.at_ms(3_500, ask(Op::Scan(38, 10))).session_at_ms(3_400);
     save(&session, "lsm-idle");
     step_to_callout(&mut session, "scan-returned", 5_000_000);
@@ -158,7 +158,7 @@ fn the_scene_shows_the_runs_that_a_scan_has_merged() {
 #[test]
 fn the_tree_fits_every_window() {
     for settings in ["keys=1000", "servers=1 shards=1 keys=10", "servers=8 shards=8 key-pattern=timestamp"] {
-        let scenario = Scenario::<ShardingLab>::opening(&ENTRY).set("storage=lsm").set(settings);
+        let scenario = Scenario::<ShardingLab>::of_story(&ENTRY).set("storage=lsm").set(settings);
         let scenario = scenario.at_ms(500, ask(Op::Scan(0, 500))).at_ms(1_000, ask(Op::Reshard(5)));
         check(&mut scenario.at_ms(4_000, cmd::crash("n1")).session_at_ms(0), 5_000_000);
     }

@@ -4,14 +4,14 @@ use lab::cmd;
 use lab::prelude::{Bar, CellState, Content, Ranges};
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{act_on_board, callout_id, callout_title, play_ms, problems, save, scene, still};
+use testkit::scene::{act_on_board, callout_id, callout_title, key_moment, play_ms, problems, save, scene};
 
 use super::{ENTRY, ShardingLab, ask, sharding};
 use crate::sharding::scene::{FEWER, MORE, SCAN};
 use crate::sharding::{Config, KeyPattern, Op};
 
-fn opening() -> Scenario<ShardingLab> {
-    Scenario::opening(&ENTRY)
+fn watched() -> Scenario<ShardingLab> {
+    Scenario::of_story(&ENTRY)
 }
 
 fn ranges(session: &Session) -> Ranges {
@@ -32,7 +32,7 @@ fn check(session: &mut Session, name: &str, time_ms: u64) {
 
 #[test]
 fn timestamp_keys_heat_the_last_shard() {
-    let scenario = opening().at_ms(2_000, cmd::set(Config::KEY_PATTERN, KeyPattern::Timestamp));
+    let scenario = watched().at_ms(2_000, cmd::set(Config::KEY_PATTERN, KeyPattern::Timestamp));
     let mut session = scenario.session_at_ms(1_900);
     assert!(callout_title(&session).is_empty() && ranges(&session).heat.iter().all(|&heat| heat < 700));
     check(&mut session, "opening", 1_600);
@@ -43,23 +43,23 @@ fn timestamp_keys_heat_the_last_shard() {
     assert!(scene(&session).key_moment && ranges(&session).heat.last() == Some(&1_000));
     check(&mut session, "key", 1_000);
 
-    let mut showcase = still(&ENTRY);
-    for time_us in [ENTRY.info.showcase.still_us, ENTRY.info.showcase.until_us] {
-        showcase.seek(time_us);
-        assert_eq!(callout_title(&showcase), "S4 takes every write.");
+    let mut session = key_moment(&ENTRY);
+    for time_us in [4_590_000, 4_800_000] {
+        session.seek(time_us);
+        assert_eq!(callout_title(&session), "S4 takes every write.");
     }
 }
 
 #[test]
 fn a_new_strategy_moves_no_keys_of_a_single_shard() {
-    let scenario = opening().set("shards=1").at_ms(2_000, cmd::set_text("strategy", "hash-range"));
+    let scenario = watched().set("shards=1").at_ms(2_000, cmd::set_text("strategy", "hash-range"));
     let callout = scene(&scenario.session_at_ms(3_200)).callout.unwrap();
     assert_eq!(callout.text, "A single shard owns every key, whatever the strategy.");
 }
 
 #[test]
 fn dragging_a_boundary_moves_keys_while_writes_continue() {
-    let mut session = opening().session_at_ms(2_000);
+    let mut session = watched().session_at_ms(2_000);
     let drag = bars(&session).remove(0).drag.unwrap();
     assert_eq!((drag.min, drag.max), (10, 490));
     act_on_board(&mut session, drag.id, 450);
@@ -81,7 +81,7 @@ fn dragging_a_boundary_moves_keys_while_writes_continue() {
 
 #[test]
 fn the_buttons_scan_and_change_the_number_of_shards() {
-    let mut session = opening().set("strategy=hash-range").session_at_ms(2_000);
+    let mut session = watched().set("strategy=hash-range").session_at_ms(2_000);
     for (id, shards) in [(MORE, 5), (FEWER, 4)] {
         act_on_board(&mut session, id, 0);
         play_ms(&mut session, 1_600);
@@ -96,7 +96,7 @@ fn the_buttons_scan_and_change_the_number_of_shards() {
 
 #[test]
 fn a_stale_read_is_explained() {
-    let scenario = opening().variant("reads-during-move").at_ms(2_000, ask(Op::MoveBoundary(1, 450)));
+    let scenario = watched().variant("reads-during-move").at_ms(2_000, ask(Op::MoveBoundary(1, 450)));
     let mut session = scenario.at_ms(2_010, ask(Op::Get(300))).session_at_ms(2_250);
     assert_eq!(callout_id(&session), "key-missing");
     check(&mut session, "bug", 1_000);
@@ -105,7 +105,7 @@ fn a_stale_read_is_explained() {
 #[test]
 fn the_scene_fits_the_smallest_and_largest_settings() {
     check(&mut sharding("shards=1 servers=1 keys=0").session_at_ms(100), "smallest", 500);
-    let mut wide = opening().set("shards=100 strategy=hash-range scan-every-ms=100").session_at_ms(3_050);
+    let mut wide = watched().set("shards=100 strategy=hash-range scan-every-ms=100").session_at_ms(3_050);
     assert_eq!((bars(&wide).len(), callout_id(&wide)), (100, "slow-scans"));
     check(&mut wide, "hundred", 500);
     let largest = sharding("shards=100 servers=8 strategy=tokens").at_ms(400, ask(Op::Reshard(3)));
@@ -128,7 +128,7 @@ fn the_guide_splits_one_server_into_four_shards_then_heats_and_cools_one() {
 
 #[test]
 fn a_write_has_the_color_of_its_shard_and_its_wire() {
-    let session = opening().session_at_ms(2_000);
+    let session = watched().session_at_ms(2_000);
     let wires = scene(&session).wires;
     let shard_hues: Vec<_> = bars(&session).iter().map(|bar| bar.hue).collect();
     assert_eq!(wires.iter().map(|wire| wire.hue).collect::<Vec<_>>(), shard_hues);

@@ -3,13 +3,16 @@
 use lab::prelude::Content;
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, save, scene, step_until, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, key_moment, save, scene, step_until};
 
 use super::*;
 
+/// The delay that slows each shipping call.
+const SLOW_MS: u64 = 1_500;
+
 /// The run that the page opens with.
-fn opening() -> Scenario<BulkheadLab> {
-    INFO.opens_with.iter().fold(bulkhead(), |scenario, (key, value)| scenario.set(&format!("{key}={value}")))
+fn watched() -> Scenario<BulkheadLab> {
+    Scenario::of_story(&ENTRY)
 }
 
 /// Returns the text of the cells in each row of the pools.
@@ -20,7 +23,7 @@ fn rows(session: &Session) -> Vec<String> {
 
 #[test]
 fn the_opening_is_healthy() {
-    let session = opening().session_at_ms(3_000);
+    let session = watched().session_at_ms(3_000);
     save(&session, "opening");
     assert_eq!(callout_title(&session), "");
     assert_eq!(headline_values(&session), ["0 %", "0 %"]);
@@ -28,7 +31,7 @@ fn the_opening_is_healthy() {
 
 #[test]
 fn slow_shipping_fills_only_its_own_pool() {
-    let scenario = opening().at_ms(500, slow_shipping(SLOW_MS));
+    let scenario = watched().at_ms(500, slow_shipping(SLOW_MS));
     let mut session = scenario.session_at_ms(500);
     assert!(step_until(&mut session, 2_200_000, |it| scene(it).key_moment), "ten seconds of playback");
     session.seek(session.time_us() + 50_000);
@@ -43,7 +46,7 @@ fn slow_shipping_fills_only_its_own_pool() {
 
 #[test]
 fn slow_shipping_starves_payments_in_a_shared_pool() {
-    let session = opening().variant("shared-pool").at_ms(680, slow_shipping(SLOW_MS)).session_at_ms(1_930);
+    let session = watched().variant("shared-pool").at_ms(680, slow_shipping(SLOW_MS)).session_at_ms(1_930);
     save(&session, "shared");
     assert_eq!(callout_id(&session), "pool-starved");
     assert!(scene(&session).headlines[0].warning);
@@ -52,7 +55,7 @@ fn slow_shipping_starves_payments_in_a_shared_pool() {
 
 #[test]
 fn splitting_the_pool_saves_the_payments() {
-    let shared = opening().set("separate-pools=off patience-ms=6000").at_ms(500, cmd::request("n3", STALL));
+    let shared = watched().set("separate-pools=off patience-ms=6000").at_ms(500, cmd::request("n3", STALL));
     let scenario = shared.at_ms(4_000, cmd::set(Config::SEPARATE_POOLS, true));
 
     let mut session = scenario.session_at_ms(3_999);
@@ -69,7 +72,7 @@ fn splitting_the_pool_saves_the_payments() {
 
 #[test]
 fn calls_that_nobody_answers_count_as_bad() {
-    let mut session = opening().at_ms(500, cmd::crash("n1")).session_at_ms(4_000);
+    let mut session = watched().at_ms(500, cmd::crash("n1")).session_at_ms(4_000);
     assert_eq!(callout_id(&session), "caller-down");
     assert_eq!(headline_values(&session), ["100 %", "100 %"]);
     assert_eq!(rows(&session), [""; 4]);
@@ -77,8 +80,8 @@ fn calls_that_nobody_answers_count_as_bad() {
 }
 
 #[test]
-fn the_showcase_and_the_bug_runs_end_with_their_callouts() {
-    assert_eq!(callout_title(&still(&ENTRY)), "The Shipping pool filled up.");
+fn the_key_moment_and_the_bug_runs_end_with_their_callouts() {
+    assert_eq!(callout_title(&key_moment(&ENTRY)), "The Shipping pool filled up.");
     for (variant, id) in [("shared-pool", "pool-starved"), ("zombie-work", "abandoned-call")] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);

@@ -3,7 +3,7 @@
 use lab::cmd;
 use lab::prelude::CallOutcome::{Failed, Ok, TimedOut, Waiting};
 use lab::prelude::{CallOutcome, Gate, GateState, Scene};
-use session::{Run, Session};
+use session::Session;
 use testkit::Scenario;
 use testkit::scene::{callout_id, check, save, scene, step_to_callout};
 
@@ -20,7 +20,7 @@ const HANG: Service = Service::Slow(60_000);
 
 /// Returns the run that the page opens with.
 fn shop() -> Scenario<BreakerLab> {
-    Scenario::opening(&ENTRY)
+    Scenario::of_story(&ENTRY).set("open-ms=1500 probes=2")
 }
 
 fn gate(scene: &Scene, service: usize) -> &Gate {
@@ -44,9 +44,9 @@ fn labels(session: &Session) -> Vec<String> {
 }
 
 #[test]
-fn the_showcase_has_an_open_breaker_beside_a_closed_one() {
-    let mut session = Run::of_showcase(&ENTRY).unwrap().open().unwrap();
-    session.seek(ENTRY.info.showcase.still_us);
+fn the_key_moment_has_an_open_breaker_beside_a_closed_one() {
+    let mut session = testkit::scene::key_moment(&ENTRY);
+    session.seek(3_860_000);
     save(&session, "key");
     let scene = scene(&session);
     assert_eq!(scene.callout.as_ref().unwrap().title, "3 failures in a row opened the breaker.");
@@ -62,7 +62,7 @@ fn a_hang_trips_the_breaker_within_ten_seconds_of_viewing() {
         let mut session = shop().at_ms(press_ms, set_n2(HANG)).session_at_ms(press_ms);
         assert!(!scene(&session).key_moment);
         assert!(step_to_callout(&mut session, "opened", 10_000_000).key_moment);
-        assert!((session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.speed < 8e6);
+        assert!((session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.opening.speed < 8e6);
     }
 }
 

@@ -3,7 +3,7 @@
 use lab::cmd;
 use testkit::Scenario;
 
-use super::{RetryLab, fail_service, opening, retry, set_mode, slowdown};
+use super::{RetryLab, fail_service, retry, set_mode, slowdown, watched};
 use crate::retry_backoff::Config;
 use crate::retry_backoff::oracle::{BUDGET, RECOVERY};
 use crate::services::Service;
@@ -18,7 +18,7 @@ fn goodput(scenario: &Scenario<RetryLab>, until_ms: u64) -> u64 {
 #[test]
 fn violates_recovery_when_a_retry_storm_outlasts_its_trigger() {
     let _proof = testkit::must_violate("recovery");
-    assert_eq!(goodput(&opening(), 30_000), 10, "the same load is harmless without the trigger");
+    assert_eq!(goodput(&watched(), 30_000), 10, "the same load is harmless without the trigger");
     assert_eq!(goodput(&slowdown(), 30_000), 0);
     let run = slowdown().run_until_ms(30_000);
     assert_eq!(run.violated(), [RECOVERY.id]);
@@ -53,15 +53,15 @@ fn a_small_retry_budget_lets_the_backlog_drain() {
 
 #[test]
 fn a_backlog_is_excused_while_it_has_another_cause() {
-    let slow = opening().at_ms(0, set_mode(Service::Slow(1_000))).run_until_ms(10_000);
+    let slow = watched().at_ms(0, set_mode(Service::Slow(1_000))).run_until_ms(10_000);
     assert_eq!(slow.assert_no_violation().suspension(&RECOVERY), Some("the database is failing or slow"));
-    let busy = opening().set("call-every-ms=100").run_until_ms(6_000);
+    let busy = watched().set("call-every-ms=100").run_until_ms(6_000);
     assert!(busy.assert_no_violation().suspension(&RECOVERY).unwrap().starts_with("the clients alone"));
 }
 
 #[test]
 fn a_short_queue_is_no_recovery_while_excess_requests_are_shed() {
-    let scenario = opening().set("call-every-ms=100 shedding=on").at_ms(6_000, cmd::set(Config::CAPACITY, 50_u64));
+    let scenario = watched().set("call-every-ms=100 shedding=on").at_ms(6_000, cmd::set(Config::CAPACITY, 50_u64));
     let mut run = scenario.run_until_ms(5_000);
     assert!(run.metric("failed") > 0);
     assert!(run.suspension(&RECOVERY).unwrap().starts_with("the clients alone"));
@@ -81,7 +81,7 @@ fn recovery_is_suspended_when_no_call_can_finish_in_time() {
 
 #[test]
 fn retries_made_without_a_budget_do_not_count_once_it_is_on() {
-    let run = opening().at_ms(0, fail_service()).at_ms(3_000, cmd::set(Config::BUDGET, true)).run_until_ms(8_000);
+    let run = watched().at_ms(0, fail_service()).at_ms(3_000, cmd::set(Config::BUDGET, true)).run_until_ms(8_000);
     assert_eq!(run.assert_no_violation().suspension(&BUDGET), Some("the retry budget was turned off"));
 }
 

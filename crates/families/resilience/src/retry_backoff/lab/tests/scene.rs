@@ -4,11 +4,11 @@ use lab::cmd;
 use lab::prelude::{Bar, BarRow, CellState, Content};
 use session::{Run, Session};
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, headline_values, message_labels, problems, save, scene, step_to_callout,
-    step_until, still, values,
+    bug_run, callout_id, callout_title, card, headline_values, key_moment, message_labels, problems, save, scene,
+    step_to_callout, step_until, values,
 };
 
-use super::{ENTRY, fail_service, opening, retry, slowdown};
+use super::{ENTRY, fail_service, retry, slowdown, watched};
 use crate::retry_backoff::{Config, Op};
 
 fn tree(session: &Session) -> [BarRow; 4] {
@@ -27,8 +27,8 @@ fn gauges(session: &Session) -> [String; 3] {
 }
 
 #[test]
-fn the_showcase_counts_1_3_9_27() {
-    let session = still(&ENTRY);
+fn the_key_moment_counts_1_3_9_27() {
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(counters(&session), ["1 request", "3 calls", "9 calls", "27 calls"]);
     let rows = tree(&session);
@@ -41,7 +41,7 @@ fn the_showcase_counts_1_3_9_27() {
 
 #[test]
 fn a_healthy_chain_makes_one_call_per_request() {
-    let session = opening().session_at_ms(3_000);
+    let session = watched().session_at_ms(3_000);
     save(&session, "healthy");
     assert_eq!(counters(&session), ["1 request", "1 call", "1 call", "1 call"]);
     assert_eq!((callout_title(&session).as_str(), headline_values(&session)[1].as_str()), ("", "100 %"));
@@ -50,8 +50,8 @@ fn a_healthy_chain_makes_one_call_per_request() {
 #[test]
 fn retries_multiply_within_ten_seconds_of_viewing() {
     for press_ms in [0, 530, 900, 1_290] {
-        let mut session = opening().at_ms(press_ms, fail_service()).session_at_ms(press_ms);
-        let limit_us = press_ms * 1_000 + (6e6 * ENTRY.info.speed) as u64;
+        let mut session = watched().at_ms(press_ms, fail_service()).session_at_ms(press_ms);
+        let limit_us = press_ms * 1_000 + (6e6 * ENTRY.info.opening.speed) as u64;
         step_to_callout(&mut session, "retries-multiply", limit_us);
         assert!(step_until(&mut session, limit_us + 2_000_000, |it| scene(it).key_moment));
         assert_eq!(callout_title(&session), "One request became 27 calls.");
@@ -60,7 +60,7 @@ fn retries_multiply_within_ten_seconds_of_viewing() {
 
 #[test]
 fn the_gauges_drain_from_the_database_outward() {
-    let mut session = opening().set("budget=on").at_ms(500, fail_service()).session_at_ms(400);
+    let mut session = watched().set("budget=on").at_ms(500, fail_service()).session_at_ms(400);
     assert_eq!(gauges(&session), ["|||||||||| 10"; 3]);
     session.seek(2_000_000);
     save(&session, "budget");
@@ -127,10 +127,10 @@ fn the_row_scene_counts_the_clients_that_are_done() {
 #[test]
 fn the_scene_fits_every_window() {
     let faults = [
-        ("opening", opening().at_ms(500, fail_service()), 4_000),
+        ("opening", watched().at_ms(500, fail_service()), 4_000),
         ("slowdown", slowdown(), 9_000),
-        ("crashes", opening().at_ms(500, cmd::crash("n1")).at_ms(2_000, cmd::crash("n3")), 4_000),
-        ("added", opening().at_ms(0, cmd::add_node("n4")).at_ms(0, fail_service()), 2_000),
+        ("crashes", watched().at_ms(500, cmd::crash("n1")).at_ms(2_000, cmd::crash("n3")), 4_000),
+        ("added", watched().at_ms(0, cmd::add_node("n4")).at_ms(0, fail_service()), 2_000),
         ("smallest", retry().set("layers=1 clients=1").at_ms(0, fail_service()), 2_000),
         ("largest", retry().set("clients=200").at_ms(0, fail_service()), 1_000),
         ("small-row", retry().set("scenario=row"), 100),
@@ -197,7 +197,7 @@ fn backoff_outlasts_an_outage_and_jitter_spreads_the_retries() {
 
 #[test]
 fn a_new_failure_mode_calls_off_the_end_of_a_brief_outage() {
-    let outage = opening().at_ms(100, fail_service()).at_ms(100, cmd::request("n1", Op::RecoverAfter(1_000)));
+    let outage = watched().at_ms(100, fail_service()).at_ms(100, cmd::request("n1", Op::RecoverAfter(1_000)));
     let status = |session: Session| card(&session, "n1").status.map(|status| status.text);
 
     assert_eq!(status(outage.session_at_ms(1_099)).unwrap(), "Failing");

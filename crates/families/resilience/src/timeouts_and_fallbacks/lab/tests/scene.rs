@@ -5,8 +5,8 @@ use lab::prelude::{CallOutcome, CellState};
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, press_first_button, save, scene, step_until,
-    still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, press_first_button, save, scene,
+    step_until, values,
 };
 
 use super::{Config, ENTRY, PagesLab, SLOW_REVIEWS, pages, set_n4};
@@ -14,7 +14,7 @@ use crate::services::Service;
 
 /// Returns the run that the page opens with, in which Reviews slows down after a second.
 fn slowdown() -> Scenario<PagesLab> {
-    Scenario::opening(&ENTRY).at_ms(1_000, set_n4(SLOW_REVIEWS))
+    Scenario::of_story(&ENTRY).at_ms(1_000, set_n4(SLOW_REVIEWS))
 }
 
 fn free_threads(session: &Session) -> usize {
@@ -23,7 +23,7 @@ fn free_threads(session: &Session) -> usize {
 
 #[test]
 fn the_opening_is_healthy_and_unprotected() {
-    let session = Scenario::<PagesLab>::opening(&ENTRY).session_at_ms(2_000);
+    let session = Scenario::<PagesLab>::of_story(&ENTRY).session_at_ms(2_000);
     save(&session, "opening");
     assert_eq!((callout_title(&session).as_str(), headline_values(&session)[0].as_str()), ("", "0 %"));
     assert!(free_threads(&session) >= 5);
@@ -32,8 +32,8 @@ fn the_opening_is_healthy_and_unprotected() {
 }
 
 #[test]
-fn the_showcase_ends_with_a_full_pool() {
-    let session = still(&ENTRY);
+fn the_key_moment_ends_with_a_full_pool() {
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!((callout_id(&session), free_threads(&session)), ("threads-exhausted", 0));
     assert_eq!(values(&card(&session, "n1")), ["8/8 busy", "Reviews"]);
@@ -42,7 +42,7 @@ fn the_showcase_ends_with_a_full_pool() {
 #[test]
 fn the_pool_fills_within_ten_seconds_of_playback() {
     for press_ms in [0, 1_050, 1_150, 4_000] {
-        let run = Scenario::<PagesLab>::opening(&ENTRY).at_ms(press_ms, set_n4(SLOW_REVIEWS));
+        let run = Scenario::<PagesLab>::of_story(&ENTRY).at_ms(press_ms, set_n4(SLOW_REVIEWS));
         assert_eq!(callout_id(&run.session_at_ms(press_ms + 2_200)), "threads-exhausted", "{press_ms}");
     }
 }
@@ -91,8 +91,8 @@ fn playback_slows_only_at_the_first_rejection() {
 #[test]
 fn the_guide_reaches_its_end_for_quick_and_slow_readers() {
     for pause_us in [1_000, 10_000_000] {
-        let mut session = Scenario::<PagesLab>::opening(&ENTRY).session_at_ms(300);
-        for done in 1..=ENTRY.info.hints.len() {
+        let mut session = Scenario::<PagesLab>::of_story(&ENTRY).session_at_ms(300);
+        for done in 1..=ENTRY.info.guide.hints.len() {
             session.seek(session.time_us() + pause_us);
             press_first_button(&mut session);
             let limit_us = session.goal_deadline_us();

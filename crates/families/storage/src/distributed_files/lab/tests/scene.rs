@@ -33,7 +33,7 @@ fn a_crash_leaves_hollow_chunks_that_the_survivors_replace() {
     let scenario = crash(opening(), 2_000, &["d2"]);
     assert_eq!(count(&look(&scenario, 700, "opening"), CellState::Plain), 48);
     assert_eq!(title(&look(&scenario, 2_500, "unnoticed")), "d2 is down, but nobody knows yet.");
-    let key = look(&scenario, ENTRY.info.showcase.still_us / 1_000, "key");
+    let key = look(&scenario, 3_590_000 / 1_000, "key");
     let hollow = count(&key, CellState::Hollow);
     assert!(key.key_moment && hollow > 0);
     assert_eq!(count(&key, CellState::Waiting), 2 * hollow);

@@ -185,7 +185,7 @@ fn card(node: NodeId, process: Option<&Process>) -> Card {
 impl SceneModel<ClocksLab> for ClocksScene {
     fn observe(&mut self, record: &Record<Process>, context: LabContext<'_, ClocksLab>) {
         if let Event::Command(command) = &record.event
-            && let Some(Hint { when: Predicate::Given(name), .. }) = INFO.hints.get(self.guide_step)
+            && let Some(Hint { when: Predicate::Given(name), .. }) = INFO.guide.hints.get(self.guide_step)
             && lab::commands::is_called(command, name)
         {
             self.guide_step += 1;

@@ -2,7 +2,9 @@
 
 use lab::prelude::*;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, callout_title, card, check, headline_values, save, scene, still, values};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, save, scene, values,
+};
 
 use crate::clocks::Op;
 use crate::clocks::lab::{ClocksLab, ENTRY, N2};
@@ -55,9 +57,9 @@ fn local_events_show_concurrency_and_the_hybrid_clock() {
 }
 
 #[test]
-fn the_opening_and_the_showcase_show_a_reversal() {
+fn the_opening_and_the_key_moment_show_a_reversal() {
     assert_eq!(callout_title(&Scenario::<ClocksLab>::opening(&ENTRY).session_at_ms(450)), REPLY_FIRST);
-    assert_eq!(callout_title(&still(&ENTRY)), REPLY_FIRST);
+    assert_eq!(callout_title(&key_moment(&ENTRY)), REPLY_FIRST);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use super::*;
 
 /// The opening run, in which the cache is down from 3.5 s to 5 s.
 fn outage() -> Scenario<CacheLab> {
-    Scenario::opening(&ENTRY).set("write-every-ms=0").at_ms(3_500, cmd::crash("n1")).at_ms(5_000, cmd::restart("n1"))
+    Scenario::of_story(&ENTRY).set("write-every-ms=0").at_ms(3_500, cmd::crash("n1")).at_ms(5_000, cmd::restart("n1"))
 }
 
 /// Counts the answered and the failed reads between 15 s and 25 s.
@@ -23,7 +23,7 @@ fn a_short_outage_keeps_the_cache_cold_whatever_the_ttl() {
         let settings = format!("write-every-ms=0 ttl-ms={ttl_ms}");
         let (answered, failed) = later(&outage().seed(seed).set(&settings));
         assert!(answered == 0 && failed > 400, "TTL {ttl_ms}: {answered} answered, {failed} failed");
-        let (answered, failed) = later(&Scenario::opening(&ENTRY).seed(seed).set(&settings));
+        let (answered, failed) = later(&Scenario::of_story(&ENTRY).seed(seed).set(&settings));
         assert!(answered > 400 && failed == 0, "no outage, TTL {ttl_ms}: {answered} answered, {failed} failed");
     }
 }

@@ -3,23 +3,23 @@
 use lab::prelude::{CallOutcome, CellState, Mark};
 use session::Run;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, step_to_callout,
-    step_until, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, message_labels, save, scene,
+    step_to_callout, step_until, values,
 };
 
 use super::*;
 
-fn opening() -> Scenario<CacheLab> {
-    Scenario::opening(&ENTRY)
+fn watched() -> Scenario<CacheLab> {
+    Scenario::of_story(&ENTRY)
 }
 
 #[test]
 fn the_lab_opens_warm_and_stampedes_within_ten_seconds_of_viewing() {
-    let mut session = opening().session_at_opening();
+    let mut session = watched().session_at_opening();
     save(&session, "opening");
     assert_eq!(headline_values(&session)[0], "100 %");
     assert!(values(&card(&session, "n1")).iter().all(|value| value.contains("TTL")));
-    let limit_us = session.time_us() + (8e6 * INFO.speed) as u64;
+    let limit_us = session.time_us() + (8e6 * INFO.opening.speed) as u64;
     step_to_callout(&mut session, "stampede", limit_us);
     session.seek(session.time_us() + 250_000);
     save(&session, "stampede");
@@ -40,8 +40,8 @@ fn the_plain_opening_stays_warm() {
 }
 
 #[test]
-fn the_showcase_ends_with_a_cold_cache_and_a_full_queue() {
-    let mut session = still(&ENTRY);
+fn the_key_moment_ends_with_a_cold_cache_and_a_full_queue() {
+    let mut session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_id(&session), "metastable");
     assert_eq!(values(&card(&session, "n1")), ["empty"; 3]);
@@ -50,15 +50,15 @@ fn the_showcase_ends_with_a_cold_cache_and_a_full_queue() {
     let queue = &scene(&session).shelves[0];
     assert!(queue.more > 30 && queue.cells.iter().all(|cell| cell.state == CellState::AtRisk));
     assert!(message_labels(&session).contains(&"too late".to_owned()));
-    session.seek(INFO.showcase.until_us);
+    session.seek(8_200_000);
     assert_eq!(callout_id(&session), "metastable");
-    session.seek(INFO.showcase.from_us);
-    check(&mut session, INFO.showcase.until_us);
+    session.seek(3_200_000);
+    check(&mut session, 8_200_000);
 }
 
 #[test]
 fn single_flight_holds_reads_at_the_cache() {
-    let mut session = opening().set("single-flight=on").session_at_ms(4_000);
+    let mut session = watched().set("single-flight=on").session_at_ms(4_000);
     assert!(step_until(&mut session, 6_000_000, |it| card(it, "n1")
         .status
         .is_some_and(|it| it.text == "Holding 8 reads")));
@@ -120,7 +120,7 @@ fn the_buttons_lead_through_an_outage_of_the_cache() {
         for start in [plain, Run::of_opening(&ENTRY).unwrap(), Run::of_entry(&ENTRY)] {
             let mut session = Run { seed, ..start }.open().unwrap();
             session.seek(session.opening_us());
-            for done in 1..=INFO.hints.len() {
+            for done in 1..=INFO.guide.hints.len() {
                 session.advance(session.time_us() + 1_000, u32::MAX);
                 for command in session.goal().actions.iter().flat_map(|(_, commands)| commands) {
                     session.execute(command).unwrap();

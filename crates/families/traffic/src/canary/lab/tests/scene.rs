@@ -3,7 +3,7 @@
 use lab::prelude::{CellState, Content, Tile};
 use session::Session;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, problems, save, scene, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, key_moment, problems, save, scene, values,
 };
 
 use super::*;
@@ -61,7 +61,7 @@ fn the_slider_moves_buckets_to_the_new_version() {
 
 #[test]
 fn a_bad_canary_hurts_only_its_own_buckets() {
-    let session = still(&ENTRY);
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_title(&session), "v3 failed at 5 % and was rolled back.");
     assert!(scene(&session).key_moment && (1..=10).contains(&users_hurt(&session)));

@@ -3,8 +3,8 @@
 use lab::prelude::{CellState, Content};
 use session::Session;
 use testkit::scene::{
-    callout_id, callout_title, card, headline_values, message_labels, problems, save, scene, step_to_callout, still,
-    values,
+    callout_id, callout_title, card, headline_values, key_moment, message_labels, problems, save, scene,
+    step_to_callout, values,
 };
 
 use super::*;
@@ -27,7 +27,7 @@ fn play_to(session: &mut Session, id: &str) {
 
 #[test]
 fn one_straggler_holds_up_the_page() {
-    let session = still(&ENTRY);
+    let session = key_moment(&ENTRY);
     save(&session, "key");
     assert_eq!(callout_title(&session), "One straggler holds up the page.");
     assert_eq!([CellState::Plain, CellState::AtRisk].map(|state| count_tiles(&session, state)), [11, 1]);

@@ -7,7 +7,7 @@ use lab::cmd::{self, LabCommand};
 use lab::prelude::{CellState, Scene, Target};
 use sim::NodeId;
 use testkit::Scenario;
-use testkit::scene::{callout_id, check, save, scene, still, title};
+use testkit::scene::{callout_id, check, key_moment, save, scene, title};
 
 use super::{BalanceLab, ENTRY, OPENING_US, scenario};
 use crate::load_balancing::{Config, Health, Note, Op, Strategy};
@@ -68,8 +68,8 @@ fn a_long_queue_that_drains_is_not_said_to_grow() {
 
 #[test]
 fn each_queue_stands_at_its_server_and_a_long_one_is_amber() {
-    save(&still(&ENTRY), "key");
-    let key = scene(&still(&ENTRY));
+    save(&key_moment(&ENTRY), "key");
+    let key = scene(&key_moment(&ENTRY));
     assert_eq!(key.callout.unwrap().target, Target::Shelf(SERVER_A + 2));
     assert!(key.board.is_empty());
 
@@ -158,7 +158,10 @@ fn two_choices_show_within_seconds_however_long_the_run() {
         assert_eq!(before.callout.as_ref().unwrap().key.id, "avoiding-queues");
         while callout_id(&session) != "hotspot-gone" {
             session.seek(session.time_us() + 50_000);
-            assert!((session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.speed < 10e6, "after {press_ms} ms");
+            assert!(
+                (session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.opening.speed < 10e6,
+                "after {press_ms} ms"
+            );
         }
     }
     let switched = opening().at_ms(OPENING_MS, cmd::set(Config::POLICY, Strategy::P2c));

@@ -107,14 +107,14 @@ fn deadlock_freedom_is_still_required_after_an_eviction() {
 
 #[test]
 fn the_opening_has_a_holder_that_keeps_its_lease() {
-    let run = Scenario::<LockLab>::opening(&ENTRY).set("store=elected").run_until_ms(20_000);
+    let run = Scenario::<LockLab>::of_story(&ENTRY).set("store=elected").run_until_ms(20_000);
     assert_eq!((run.assert_no_violation().metric("acquired"), &run.detail("c1")["holds"]), (1, &true.into()));
 }
 
 #[test]
 fn on_the_openings_slow_network_a_long_lease_outlasts_a_failover() {
     for crash_ms in (1_200..9_000).step_by(300) {
-        let scenario = Scenario::<LockLab>::opening(&ENTRY).set("store=elected ttl-ms=10000");
+        let scenario = Scenario::<LockLab>::of_story(&ENTRY).set("store=elected ttl-ms=10000");
         let run = scenario.at_ms(crash_ms, cmd::crash("n1")).run_until_ms(30_000);
         assert_eq!(run.assert_no_violation().metric("acquired"), 1, "{crash_ms} ms");
     }
@@ -122,7 +122,7 @@ fn on_the_openings_slow_network_a_long_lease_outlasts_a_failover() {
 
 #[test]
 fn the_scene_follows_an_eviction_and_an_election() {
-    let scenario = Scenario::<LockLab>::opening(&ENTRY).set("store=elected");
+    let scenario = Scenario::<LockLab>::of_story(&ENTRY).set("store=elected");
     let scenario =
         scenario.at_ms(1_300, cmd::crash("n3")).at_ms(6_000, cmd::restart("n3")).at_ms(9_000, cmd::crash("n1"));
     let mut session = scenario.session_at_ms(0);
