@@ -117,13 +117,16 @@ fn key() -> Option<AnyView> {
     let nodes = (is_mesh && playground.picture.get() != Picture::Ring).then(|| {
         let has_roles =
             untrack(|| playground.with_scene(|it| it.cards.iter().any(|card| card.title.is_some()))) == Some(true);
-        let roles =
-            lab.roles.iter().flat_map(|it| [(NodeSign::InCharge, it.holder), (NodeSign::Contending, it.seeker)]);
+        let roles = lab
+            .capabilities
+            .roles
+            .iter()
+            .flat_map(|it| [(NodeSign::InCharge, it.holder), (NodeSign::Contending, it.seeker)]);
         let signs = roles.chain([(NodeSign::Timer, TIMER), (NodeSign::Crashed, "crashed")]);
         let signs = signs
             .map(|(sign, meaning)| entry("-28 -28 56 56", &draw::node_sign(sign, has_roles), meaning))
             .collect_view();
-        let colors = lab.roles.map(|roles| format!(": one colour, one {}", roles.number));
+        let colors = lab.capabilities.roles.map(|roles| format!(": one colour, one {}", roles.number));
         view! { <h3>"On the stage"{colors}</h3><dl class="signs">{signs}</dl> }
     });
     Some(view! { {nodes}{scene_key(playground)} }.into_any())

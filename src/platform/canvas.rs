@@ -3,7 +3,7 @@
 use lab::Map;
 use render::output::svg;
 use render::output::thumbnail;
-use render::{Arranger, Color, Layout, Rect, draw};
+use render::{Arranger, Color, Layout, draw};
 use view::geometry::{Point, Size};
 use view::zoom::Zoom;
 use view::{Stage, Theme};

@@ -40,8 +40,8 @@ pub fn MoreItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
             <div role="group" aria-label="Network options">
                 <h2>"Network"</h2>
                 <FormItem form opens=Dialog::Split icon=Icon::Split />
-                {(lab.sites.is_some() && !at_home && !untrack(|| router.in_lesson())).then(|| view! { <SitesItem /> })}
-                {(!lab.actions.is_empty()).then(|| view! { <CutOffLeader /> })}
+                {(lab.capabilities.sites.is_some() && !at_home && !untrack(|| router.in_lesson())).then(|| view! { <SitesItem /> })}
+                {(!lab.guide.actions.is_empty()).then(|| view! { <CutOffLeader /> })}
                 {(has_distance && untrack(|| router.tours().is_running() || !distance::is_offered(playground))).then(|| view! { <DistanceSwitch /> })}
             </div>
         }

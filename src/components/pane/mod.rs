@@ -97,7 +97,9 @@ pub fn PaneLens(info: &'static PaneInfo) -> impl IntoView {
     };
     let tools = tools.into_any();
     // A pane with the name of the lab's picture has fields for what the picture shows, above or below its blocks.
-    let of_picture = playground.lab.with_untracked(|lab| lab.picture == Picture::Ring && lab.picture.id() == info.id);
+    let of_picture = playground
+        .lab
+        .with_untracked(|lab| lab.opening.picture == Picture::Ring && lab.opening.picture.id() == info.id);
     let controls = move |above: bool| of_picture.then(|| view! { <RingFields above /> });
     view! {
         <Frame kind=LensKind::Pane(info) tools=tools>

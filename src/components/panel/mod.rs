@@ -53,7 +53,7 @@ pub fn Panel() -> impl IntoView {
         }
     };
     // Each lens comes and goes by itself, so that the others keep their focus.
-    let kinds = move || playground.lab.get().lenses.to_vec();
+    let kinds = move || playground.lab.get().capabilities.lenses.to_vec();
     let lens = move |kind: LensKind| {
         let shown = Memo::new(move |_| panel.shows(kind));
         match kind {

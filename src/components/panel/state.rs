@@ -37,7 +37,11 @@ impl Tab {
 
     /// The tab with a lab's editor, if it has one.
     pub fn editor_of(lab: &LabInfo) -> Option<Self> {
-        lab.lenses.iter().map(|&kind| Self::of(kind)).find(|tab| matches!(tab, Self::Script | Self::System))
+        lab.capabilities
+            .lenses
+            .iter()
+            .map(|&kind| Self::of(kind))
+            .find(|tab| matches!(tab, Self::Script | Self::System))
     }
 
     /// The tab that holds a lens.
@@ -225,7 +229,7 @@ impl PanelState {
     }
 
     fn offers(self, kind: LensKind) -> bool {
-        self.playground.lab.with(|lab| lab.lenses.contains(&kind))
+        self.playground.lab.with(|lab| lab.capabilities.lenses.contains(&kind))
             && (kind == LensKind::Comparison || !self.logged.get())
             && !(self.one_machine.get() && OF_NETWORK.contains(&kind))
     }
@@ -265,7 +269,7 @@ impl PanelState {
             }
         }
         let is_named = !lenses.is_empty();
-        self.show(if is_named { lenses } else { lab.opening_lenses.to_vec() });
+        self.show(if is_named { lenses } else { lab.opening.lenses.to_vec() });
         self.visibility.set(if is_named { Visibility::Lenses } else { Visibility::Closed });
     }
 

@@ -30,7 +30,7 @@ pub fn SiteTools(site: usize) -> impl IntoView {
     let playground = use_playground();
     let name = untrack(|| name_of(playground, site, site));
     let (count, preferred) = playground.read(move |session| (session.sites().list().len(), session.sites().preferred));
-    let has_leader = playground.lab.get_untracked().sites.is_some_and(|info| info.has_leader);
+    let has_leader = playground.lab.get_untracked().capabilities.sites.is_some_and(|info| info.has_leader);
 
     let crash = move || match playground.stage.with(|stage| site < stage.sites.list.len() && stage.is_site_down(site)) {
         true => ("Restart", Event::ApplySiteFaults(vec![SiteFault::Restart(site)])),

@@ -255,7 +255,7 @@ impl SpaceTimeState {
         let wanted = Memo::new(move |_| {
             this.readers.get() > 0
                 || playground.lenses.with(|open| open.contains(&LensKind::Comparison))
-                    && playground.lab.with(|lab| lab.lenses.contains(&LensKind::Comparison))
+                    && playground.lab.with(|lab| lab.capabilities.lenses.contains(&LensKind::Comparison))
         });
         Effect::new(move |_| {
             playground.revision.track();

@@ -20,7 +20,7 @@ const REST_MS: f64 = 400.0;
 #[component]
 pub fn LiveControls() -> impl IntoView {
     let (app, playground, tours) = (use_app(), use_playground(), use_router().tours());
-    let has_ring = Memo::new(move |_| playground.lab.get().picture == Picture::Ring && !app.in_challenge());
+    let has_ring = Memo::new(move |_| playground.lab.get().opening.picture == Picture::Ring && !app.in_challenge());
     let has_lookup = Memo::new(move |_| {
         tours.step.with(Option::is_none) && playground.stage.with(|stage| stage.overlay().is_some())
     });

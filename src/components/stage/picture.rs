@@ -28,7 +28,7 @@ pub fn PictureSwitch() -> impl IntoView {
         }
     };
     let choices = move || {
-        let has_ring = playground.lab.get().picture == Picture::Ring;
+        let has_ring = playground.lab.get().opening.picture == Picture::Ring;
         Picture::ALL.into_iter().filter(|picture| *picture != Picture::Ring || has_ring).map(choice).collect_view()
     };
     view! { <div class="switch" role="group" aria-label="Stage view">{choices}</div> }.into_any()
@@ -40,7 +40,7 @@ pub fn PictureBar() -> impl IntoView {
     let (playground, router, space_time) = (use_playground(), use_router(), space_time::Place::of_lab());
     let pending_log = use_app().pending_log;
     let shown = Memo::new(move |_| {
-        let is_other_view = playground.picture.get() != playground.lab.get().picture;
+        let is_other_view = playground.picture.get() != playground.lab.get().opening.picture;
         let has_tools = space_time.shown.get()
             && (space_time.tools_open.get() || space_time.is_logged() || pending_log.with(Option::is_some));
         !router.home.get() && (is_other_view || has_tools)
@@ -61,7 +61,8 @@ pub fn PictureBar() -> impl IntoView {
 #[component]
 pub fn DiagramToolsButton() -> impl IntoView {
     let (playground, space_time) = (use_playground(), space_time::Place::of_lab());
-    let offered = Memo::new(move |_| space_time.shown.get() && playground.lab.get().picture == Picture::SpaceTime);
+    let offered =
+        Memo::new(move |_| space_time.shown.get() && playground.lab.get().opening.picture == Picture::SpaceTime);
     let open = space_time.tools_open;
     move || {
         offered.get().then(|| {

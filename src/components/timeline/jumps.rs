@@ -91,7 +91,10 @@ impl Jumper {
         self.playground.send(Event::Pause);
         match untrack(|| self.before(jump_kind)) {
             Some(target) => self.go(target),
-            None => self.say(format!("No {} before this", noun(jump_kind, self.playground.lab.get_untracked().roles))),
+            None => self.say(format!(
+                "No {} before this",
+                noun(jump_kind, self.playground.lab.get_untracked().capabilities.roles)
+            )),
         }
     }
 
@@ -132,7 +135,7 @@ impl Jumper {
         let (at_us, step) = self.here();
         if at_us < search.until_us {
             self.search.set_value(Some(Search { at: (at_us, step), ..search }));
-            let what = noun(search.jump_kind, self.playground.lab.get_untracked().roles);
+            let what = noun(search.jump_kind, self.playground.lab.get_untracked().capabilities.roles);
             self.axis
                 .notice
                 .set(Some((search.from.0, format!("Looking ahead for the next {what}: {}", seconds(at_us)))));
@@ -146,7 +149,7 @@ impl Jumper {
         }
         self.say(format!(
             "No {} up to {}",
-            noun(search.jump_kind, self.playground.lab.get_untracked().roles),
+            noun(search.jump_kind, self.playground.lab.get_untracked().capabilities.roles),
             seconds(search.until_us)
         ));
     }
@@ -185,7 +188,7 @@ pub fn Jumps(axis: Axis, jumper: Jumper) -> impl IntoView {
     // Where nobody can be in charge there is nothing of the kind to jump to.
     let playground = use_playground();
     let elections = move || {
-        let roles = playground.lab.get().roles?;
+        let roles = playground.lab.get().capabilities.roles?;
         Some(view! { <Pair jumper jump_kind=JumpKind::Role name=roles.turning /> })
     };
     view! {
@@ -217,7 +220,7 @@ fn Pair(jumper: Jumper, jump_kind: JumpKind, name: &'static str) -> impl IntoVie
         moved();
         jump_kind == JumpKind::Fault && jumper.after(jump_kind).is_none()
     });
-    let noun = noun(jump_kind, playground.lab.get_untracked().roles);
+    let noun = noun(jump_kind, playground.lab.get_untracked().capabilities.roles);
     view! {
         <div class="pair" role="group" aria-label=name>
             <span aria-hidden="true">{name}</span>

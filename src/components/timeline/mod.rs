@@ -65,7 +65,9 @@ pub fn Timeline() -> impl IntoView {
         let (time_us, explored_us) = (playground.time_us.get(), playground.explored_us.get());
         match before.filter(|_| held.get()) {
             Some(before) => *before,
-            None if zoom.get().is_none() && playground.lab.get().speed < SLOW_SPEED => Window::of_slow_lab(explored_us),
+            None if zoom.get().is_none() && playground.lab.get().opening.speed < SLOW_SPEED => {
+                Window::of_slow_lab(explored_us)
+            }
             None => Window::around(zoom.get(), time_us, explored_us, before.copied()),
         }
     });

@@ -71,7 +71,7 @@ pub fn Tools() -> impl IntoView {
     let offers_reset = Memo::new(move |_| is_unguided.get() && !app.in_challenge());
     // Without a button in the lab's prompt, cutting off the leader is the first thing to try.
     let offers_cut_off = Memo::new(move |_| {
-        is_exploring.get() && playground.lab.get().actions.is_empty() || playground.is_highlighted("cut-off")
+        is_exploring.get() && playground.lab.get().guide.actions.is_empty() || playground.is_highlighted("cut-off")
     });
     let has_ring = move || ring.ring.with(Option::is_some) || playground.stage.with(|stage| stage.overlay().is_some());
     let offers_server = Memo::new(move |_| {
@@ -188,7 +188,7 @@ pub fn CutOffLeader() -> impl IntoView {
         }
     };
     move || {
-        playground.lab.get().roles.map(|roles| {
+        playground.lab.get().capabilities.roles.map(|roles| {
             let nobody = format!("Cut off the {}", roles.holder);
             let widest = nobody.clone();
             let name = move || {

@@ -135,7 +135,7 @@ fn TimedPause(id: String) -> impl IntoView {
     let playground = use_playground();
     let condition = condition(playground, id.clone());
     // Long enough to outlast the lab's leases or timeouts, and short enough to watch at its speed.
-    let pause_s = if playground.lab.get_untracked().speed >= 0.25 { 12 } else { 1 };
+    let pause_s = if playground.lab.get_untracked().opening.speed >= 0.25 { 12 } else { 1 };
     view! {
         <button
             title="It resumes by itself. Drag the mark on the timeline to change when."
