@@ -5,7 +5,7 @@ import { dragFinger, dragMouse, nodeButton, nodeCenter } from "./stage.mjs";
 
 test.use({ hasTouch: true });
 
-const SHARDS = "?lab=sharding&paused=1";
+const SHARDS = "?lab=sharding&paused=1&set.shards=4";
 const TREE = "?lab=lsm-tree&paused=1";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());

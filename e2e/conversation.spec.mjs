@@ -11,7 +11,7 @@ const REPLY_FIRST = "Wall clock order: Yes, at noon at 280 ms; Lunch? at 300 ms"
 const QUESTION_FIRST = "Wall clock order: Lunch? at 300 ms";
 
 async function openChat(page) {
-  await open(page, "?lab=clocks&paused=1&t=1s");
+  await open(page, "?lab=clocks&paused=1&t=1s&set.all-clocks=on");
   await expect(orders(page)).toContainText(REPLY_FIRST);
   await settled(page);
 }

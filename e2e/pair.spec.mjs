@@ -128,7 +128,7 @@ test("a bad comparison in the address is reported", async ({ page }) => {
 });
 
 test("a second run is chosen by hand, and the numbers of both stand beside each other", async ({ page }) => {
-  await open(page, "?lab=circuit-breaker&paused=1");
+  await open(page, "?lab=circuit-breaker&paused=1&set.call-every-ms=100&set.latency-ms=95..105&set.timeout-ms=500&set.open-ms=1500");
   await page.evaluate(() => {
     window.netsplit.seek(400_000);
     window.netsplit.apply({ do: "request", node: "n2", op: "fails" });

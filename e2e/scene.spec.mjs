@@ -3,7 +3,7 @@ import { openLens } from "./controls.mjs";
 import { expect, expectAccessible, open, openWithClock, settled, test } from "./fixtures.mjs";
 import { besideLink, dragFinger, dragMouse, nodeButton, nodeCenter, onLink } from "./stage.mjs";
 
-const LAB = "?lab=two-phase-commit&paused=1";
+const LAB = "?lab=two-phase-commit&paused=1&set.participants=4&set.transfer-every-ms=100";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const seek = (page, us) => page.evaluate((us) => window.netsplit.seek(us), us);
