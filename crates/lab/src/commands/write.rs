@@ -76,13 +76,15 @@ pub fn write_command<Op>(command: &Command<Op>, names: &Names, schema: Schema, o
                 value["sync_us"] = format!("{low}..{high}").into();
             }
         }
-        Command::Manual(Manual::Start | Manual::Stop) => {}
-        Command::Manual(Manual::Fire { node, index }) => {
-            value["node"] = names.of(node).into();
-            if index > 0 {
-                value["timer"] = index.into();
+        Command::Manual(manual) => match manual {
+            Manual::Start | Manual::Stop => {}
+            Manual::Fire { node, index } => {
+                value["node"] = names.of(node).into();
+                if index > 0 {
+                    value["timer"] = index.into();
+                }
             }
-        }
+        },
         Command::Set { key, value: (low, high) } => {
             let param = schema.param_set_by(key).expect("a command sets a parameter that there is");
             value["key"] = param.key.into();

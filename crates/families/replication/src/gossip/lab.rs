@@ -133,7 +133,6 @@ static INFO: LabInfo = LabInfo {
         purposes: PURPOSES,
         workload: Some(action("Start a rumor", || vec![cmd::request("n2", Op::Write)])),
         holds_back: &[("quiet-start", "off")],
-        ..GuideInfo::DEFAULT
     },
     opening: OpeningInfo {
         settings: &[
