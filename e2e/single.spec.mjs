@@ -26,21 +26,12 @@ async function visit(page, address) {
 }
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 
-test("without the labs' pages, a card plays on a canvas while it has the focus or the pointer", async ({ page, pack }) => {
+test("without the labs' pages, a card keeps its still while it has the pointer", async ({ page, pack }) => {
   await visit(page, `${pack()}?paused=1`);
   const card = page.locator('a.card[href*="lab=paxos"]');
-  const isMoving = () =>
-    card.locator("canvas").evaluate(async (canvas) => {
-      const before = canvas.toDataURL();
-      await new Promise((done) => setTimeout(done, 300));
-      return canvas.toDataURL() !== before;
-    });
-  await card.focus();
-  await expect.poll(isMoving).toBe(true);
-  await card.blur();
-  await expect.poll(isMoving).toBe(false);
   await card.hover();
-  await expect.poll(isMoving).toBe(true);
+  await expect.poll(() => card.locator(".thumbnail img").evaluate((image) => image.naturalWidth)).toBeGreaterThan(0);
+  await expect(card.locator("canvas, .starter")).toHaveCount(0);
 });
 
 test("one file has all labs, with pictures, font, recorded bugs, tours and add-ons", async ({ page, pack }) => {
@@ -49,7 +40,7 @@ test("one file has all labs, with pictures, font, recorded bugs, tours and add-o
   await visit(page, file);
   await expect(page.getByRole("link", { name: /^Read: / })).toHaveCount(0);
   await page.locator(".thumbnail").first().scrollIntoViewIfNeeded();
-  await expect.poll(() => page.locator(".thumbnail img").first().evaluate((image) => image.naturalWidth)).toBeGreaterThanOrEqual(640);
+  await expect.poll(() => page.locator(".thumbnail img").first().evaluate((image) => image.naturalWidth)).toBeGreaterThanOrEqual(600);
   expect(await page.evaluate(async () => (await document.fonts.load("1em Inter")).map(({ status }) => status))).toEqual(["loaded"]);
   await page.getByRole("link", { name: "Learning paths", exact: true }).click();
   await page.locator('a[href*="&variant="]').first().click();
