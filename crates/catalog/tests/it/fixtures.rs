@@ -139,7 +139,11 @@ fn each_bug_has_a_run_that_shows_it_and_only_it() {
         }
     }
     assert!(gone.is_empty(), "the violation does not show any more, so these runs have to be made again: {gone:?}");
-    let listed: Vec<&str> = BUGS_IN_VALUES.iter().map(|(bug, _)| *bug).collect();
+    let selected = crate::selection::entries();
+    let is_selected = |bug: &&str| selected.iter().any(|entry| bug.split(' ').next() == Some(entry.info.id));
+    let mut listed: Vec<&str> = BUGS_IN_VALUES.iter().map(|(bug, _)| *bug).filter(is_selected).collect();
+    listed.sort_unstable();
+    same_digest.sort_unstable();
     assert_eq!(same_digest, listed, "these bugs have the digest of `correct`; list each in BUGS_IN_VALUES");
 }
 
