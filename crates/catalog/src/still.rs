@@ -2,13 +2,13 @@
 
 use lab::InputError;
 use render::LinkedCode;
-use render::layout::annotations::{Note, Subject};
+use render::layout::annotations::StillMarks;
 use render::layout::reveal::Reveal;
 use render::output::export_footer;
 use render::output::svg::Canvas;
 use session::{Run, SequenceCode, Session, diagram_sheet, picture};
 use tours::{Plan, Tour, words};
-use view::{Condition, Picture, Stage, Theme};
+use view::{Picture, Theme};
 
 use crate::animation::roomy_size;
 
@@ -136,14 +136,13 @@ impl Still {
             session.seek(time_us);
         }
 
-        let arrows = match self.view(view) {
-            Picture::Network => (SequenceCode::get().step_arrows)(session, base_step),
-            Picture::Ring => Vec::new(),
+        let marks = match self.view(view) {
+            Picture::Network => (SequenceCode::get().still_marks)(session, base_step),
+            Picture::Ring => StillMarks::default(),
             Picture::SpaceTime | Picture::Sequence => return,
         };
         let mut reveal = self.reveal.clone();
-        reveal.annotations.arrows = Some(arrows);
-        reveal.annotations.notes.splice(0..0, stopped_process_note(&session.stage()));
+        reveal.annotations.still = Some(marks);
         session.set_reveal(reveal);
     }
 
@@ -255,18 +254,4 @@ pub(crate) fn refuse_clipped(text: Option<&str>) -> Result<(), InputError> {
     let problem =
         format!("cuts off \"{text}\". This is a bug in netsplit; please report it. Another --width may avoid it");
     Err(InputError::new("picture", problem))
-}
-
-/// A lab on one machine draws that machine as a dot without a name, so a still says what has happened to it.
-fn stopped_process_note(stage: &Stage) -> Option<Note> {
-    let [only] = &stage.nodes[..] else { return None };
-    let board = &stage.scene.as_ref()?.board;
-    let state = match only.condition {
-        _ if board.iter().all(|part| part.owner.is_some()) => return None,
-        Condition::Up => return None,
-        Condition::Crashed => "Crashed",
-        Condition::Paused => "Paused",
-    };
-    let text = format!("{}: {}", stage.name(0), stage.renames.reword(state));
-    Some(Note { subject: Subject::Node(only.id.clone()), text })
 }

@@ -36,3 +36,4 @@ pub use shapes::color::Color;
 pub use shapes::figure::{Figure, StyleClass};
 pub use shapes::identity::{ShapeId, ShapeKey};
 pub use shapes::rect::Rect;
+pub use shapes::text_direction::TextDirection;

@@ -9,7 +9,7 @@ use render::diagrams::space_time::panel::{Content, Panel};
 use render::diagrams::space_time::{
     CutSum, ExplainerDiagram, Header, Highlight, Now, Plot, Sheet, TimeScale, Viewport,
 };
-use render::layout::annotations::StepArrow;
+use render::layout::annotations::StillMarks;
 use render::layout::reveal::Reveal;
 use view::geometry::Size;
 use view::lens::comparison::Clock;
@@ -50,7 +50,7 @@ pub struct SequenceCode {
     of_run: fn(&Session) -> Sequence,
     crop: fn(&Diagram, usize, Option<f64>) -> Sheet,
     pub of_story: fn(&Story<'_>) -> Result<Sequence, InputError>,
-    pub step_arrows: fn(&Session, u64) -> Vec<StepArrow>,
+    pub still_marks: fn(&Session, u64) -> StillMarks,
     pub lay_out: fn(Arc<Sequence>, Option<f64>) -> Diagram,
     pub draw: fn(&Diagram, f64) -> Sheet,
 }
@@ -60,7 +60,7 @@ impl LinkedCode for SequenceCode {
         of_run: |session| LiveSequence::default().update(session),
         crop: Diagram::draw_cropped,
         of_story: sequence::of_story,
-        step_arrows: sequence::step_arrows,
+        still_marks: sequence::still_marks,
         lay_out: Diagram::new,
         draw: Diagram::draw,
     };

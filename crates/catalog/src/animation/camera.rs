@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use render::annotate::clutter;
 use render::diagrams::ring::{Input, RingArranger};
 use render::diagrams::space_time::Sheet;
 use render::layout::annotations::{Annotations, Overflow, Overlay};
@@ -12,6 +13,9 @@ use view::geometry::Size;
 use view::lens::ring;
 use view::scene::Headline;
 use view::{Picture, Stage};
+
+/// A row or a chart is worth more than a tidy line.
+const CONTENT_WEIGHT: usize = 2;
 
 /// Draws one view at one size. It keeps its layouts from frame to frame.
 pub struct Camera {
@@ -55,16 +59,18 @@ impl Camera {
         }
     }
 
-    /// How much of a session's present moment has room: [`Layout::content_count`], its links and notes, and a still's arrows. A diagram has room for everything.
-    pub fn content_count(&mut self, session: &Session) -> usize {
+    /// Rates how well a session's present moment reads: its content, clear arrows and near notes, less its clutter. A diagram has room for everything.
+    pub fn clarity(&mut self, session: &Session) -> isize {
         if !matches!(self.view, Picture::Network | Picture::Ring) {
             return 0;
         }
         let mut stage = session.revealed_stage();
         let (layout, _) = self.arrange(session, &mut stage);
         let marks = Annotations { highlights: Vec::new(), ..session.reveal().annotations.clone() };
-        let clear_count = marks.on_stage(&stage, &layout, Overflow::Below).clear_count + layout.clear_links(&stage);
-        stage.scene.map_or(0, |scene| layout.content_count(&scene)) + clear_count
+        let overlay = marks.on_stage(&stage, &layout, Overflow::Below);
+
+        let content = stage.scene.as_ref().map_or(0, |scene| layout.content_count(scene));
+        (CONTENT_WEIGHT * content + overlay.clear_count).cast_signed() - clutter::count(&stage, &layout, &overlay).cast_signed()
     }
 
     /// Draws a session's present moment, for which `stage` was made. Given the viewing time, nodes glide to their new places.
@@ -77,7 +83,7 @@ impl Camera {
         let (layout, headlines) = self.arrange(session, &mut stage);
         let notes = self.place_notes(annotations, &stage, &layout, now_ms.is_none());
         let layout = self.glide.follow(&mut stage, layout, now_ms);
-        let highlights = Annotations { notes: Vec::new(), arrows: None, ..annotations.clone() };
+        let highlights = Annotations { notes: Vec::new(), still: None, ..annotations.clone() };
         let overlay = Overlay { spotlight: highlights.on_stage(&stage, &layout, Overflow::Below).spotlight, ..notes };
 
         let mut frame = Frame::of_stage(&stage, &layout, overlay, session.time_us() as f64);
@@ -105,6 +111,7 @@ impl Camera {
         {
             return (self.ring.arrange(stage, ring, &Input::default(), session.reveal(), viewport), Vec::new());
         }
+        self.arranger.still.clone_from(&session.reveal().annotations.still);
         let headlines = stage.scene.as_ref().map(|scene| scene.headlines.clone()).unwrap_or_default();
         (self.arranger.arrange(stage, viewport).expect("every lab's stage has a scene"), headlines)
     }
@@ -112,7 +119,7 @@ impl Camera {
     /// Notes keep their places while the nodes do, until the picture rests. During a glide, they wait where the nodes will arrive.
     fn place_notes(&mut self, annotations: &Annotations, stage: &Stage, layout: &Rc<Layout>, rests: bool) -> Overlay {
         let annotations = Annotations { highlights: Vec::new(), description: String::new(), ..annotations.clone() };
-        if annotations.notes.is_empty() && annotations.arrows.is_none() {
+        if annotations.notes.is_empty() && annotations.still.is_none() {
             return Overlay::default();
         }
         self.notes.take_if(|it| rests || it.annotations != annotations || !it.layout.has_seats_of(layout));

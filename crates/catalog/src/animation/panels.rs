@@ -1,13 +1,14 @@
 //! Draws a still for a given width: one step, or several as panels.
 
 use lab::InputError;
+use render::layout::annotations::StillMarks;
 use render::output::animation::{Panel, Panels};
 use session::Session;
 use view::geometry::Size;
 use view::{Picture, Theme};
 
 use super::camera::Camera;
-use super::recording::{content_count, describe_nodes, roomy_size, stage_size};
+use super::recording::{clarity, describe_nodes, roomy_size, stage_size};
 use super::{PHONE_TEXT_MIN, check_width};
 use crate::still::{Still, refuse_clipped};
 
@@ -43,17 +44,18 @@ impl StillSheet {
             still.freeze(&mut session, Some(view));
             sessions.push(session);
         }
+        align_panels(&mut sessions);
 
         let size_in =
             |columns| roomy_size(&sessions, view, stage_size(&sessions, view, Panels::stage_width(width, columns)));
         let stacked = size_in(1);
-        let content = |size| content_count(&sessions, view, size);
+        let rating = |size| clarity(&sessions, view, size);
 
         // Four panels make two rows of two, rather than three and one.
         let fits = |&columns: &usize| width / columns as f64 >= PANEL_WIDTH_MIN && (stills.len(), columns) != (4, 3);
         for columns in (2..=stills.len()).rev().filter(fits) {
             let size = size_in(columns);
-            if content(size) < content(stacked) {
+            if rating(size) < rating(stacked) {
                 continue;
             }
             let sheet = Self::in_columns(stills, &sessions, view, size, width, columns);
@@ -128,5 +130,17 @@ impl StillSheet {
     #[must_use]
     pub fn svg(&self, theme: Theme, title: &str) -> String {
         self.panels.svg(theme, title, &self.description)
+    }
+}
+
+/// Gives all panels the same board, and room for the same arrows, so that a reader can compare them.
+fn align_panels(sessions: &mut [Session]) {
+    let all: Vec<StillMarks> = sessions.iter().filter_map(|it| it.reveal().annotations.still.clone()).collect();
+    for session in sessions {
+        let mut reveal = session.reveal().clone();
+        let Some(still) = &mut reveal.annotations.still else { continue };
+        still.blank_parts.retain(|part| all.iter().all(|other| other.blank_parts.contains(part)));
+        still.planned_arrows = all.iter().flat_map(|other| other.arrows.clone()).collect();
+        session.set_reveal(reveal);
     }
 }

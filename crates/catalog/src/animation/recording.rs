@@ -192,22 +192,23 @@ pub fn stage_size(sessions: impl IntoIterator<Item = impl Borrow<Session>>, view
     Size::new(width, height)
 }
 
-/// Makes a stage taller, if that gives more of the sessions' boards, rows and links room.
+/// Makes a stage taller, if the sessions then show more or have less clutter.
 pub fn roomy_size(sessions: &[Session], view: Picture, least: Size) -> Size {
-    let mut best = (least, content_count(sessions, view, least));
-    for growth in ROOMY_GROWTHS {
+    let mut best = (least, clarity(sessions, view, least));
+    for (cost, growth) in (0..).zip(ROOMY_GROWTHS) {
         let size = Size::new(least.width, (least.height * growth).round());
-        let count = content_count(sessions, view, size);
-        if count > best.1 {
-            best = (size, count);
+        // Height has a price, so a single flaw is worth only the first growth.
+        let rating = clarity(sessions, view, size) - cost;
+        if rating > best.1 {
+            best = (size, rating);
         }
     }
     best.0
 }
 
-/// How much of the sessions has room on a stage of this size.
-pub fn content_count(sessions: &[Session], view: Picture, size: Size) -> usize {
-    sessions.iter().map(|session| Camera::new(view, size).content_count(session)).sum()
+/// Rates how well the sessions read on a stage of this size.
+pub fn clarity(sessions: &[Session], view: Picture, size: Size) -> isize {
+    sessions.iter().map(|session| Camera::new(view, size).clarity(session)).sum()
 }
 
 fn caption(storyboard: &Storyboard, step: &Still, session: &Session, stage: &Stage) -> Caption {

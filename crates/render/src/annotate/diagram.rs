@@ -1,7 +1,7 @@
 //! Annotates a space-time diagram.
 
 use super::free_space::FreeSpace;
-use super::note::NotePainter;
+use super::note::{NotePainter, Outline};
 use super::{cone, figures_within, veil};
 use crate::layout::annotations::{Annotations, DiagramLayout, Overflow, Overlay, ProcessLine, Subject};
 use crate::shapes::color::Color;
@@ -28,7 +28,7 @@ pub fn draw(annotations: &Annotations, layout: &DiagramLayout<'_>) -> Overlay {
     }
     for note in &annotations.notes {
         if let Some(subject) = box_of(&note.subject, layout) {
-            painter.draw(&note.text, subject);
+            painter.draw(&note.text, Outline::Box(subject));
         }
     }
     Overlay {

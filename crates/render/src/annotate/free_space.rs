@@ -210,7 +210,7 @@ pub fn leader(subject: Rect, note: Rect) -> [Point; 2] {
     [subject.center() + step * subject.steps_to_edge(step).min(1.0), end]
 }
 
-fn points_on(line: &[Point]) -> Vec<Point> {
+pub fn points_on(line: &[Point]) -> Vec<Point> {
     if line.len() < 2 {
         return line.to_vec();
     }

@@ -2,13 +2,20 @@
 //!
 //! A highlight is a translucent veil over the whole picture, with its subjects drawn again on top. A note takes the nearest place
 //! that `free_space` finds. `stage` and `diagram` locate the subjects in those two kinds of picture.
+//!
+//! For a still, `trim` removes traffic and spare room, `arrows` draws the step's messages and the faults of links, and `clutter` rates the result.
 
 mod arrows;
+pub mod clutter;
 mod cone;
 mod diagram;
 mod free_space;
+mod line_labels;
 mod note;
 mod stage;
+mod trim;
+
+pub use trim::blank_parts;
 
 use crate::layout::annotations::Annotator;
 use crate::shapes::bounds::bounding_box;
@@ -17,7 +24,7 @@ use crate::shapes::figure::{Drawing, Figure, fill};
 use crate::shapes::rect::Rect;
 
 /// Whatever mentions this constant contains the module's code.
-pub const ANNOTATOR: Annotator = Annotator { on_stage: stage::draw, on_diagram: diagram::draw };
+pub const ANNOTATOR: Annotator = Annotator { trim_still: trim::trim_still, on_stage: stage::draw, on_diagram: diagram::draw };
 
 /// Starts the layer that dims everything within `bounds`.
 fn veil(bounds: Rect) -> Drawing {

@@ -6,6 +6,7 @@ use view::shapes::Anchor;
 use super::free_space::{FreeSpace, leader};
 use crate::layout::annotations::Overflow;
 use crate::shapes::color::Color;
+use crate::shapes::direction::Direction;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
@@ -36,6 +37,14 @@ impl Wrapped {
     }
 }
 
+/// The shape of a note's subject.
+#[derive(Clone, Copy)]
+pub enum Outline {
+    Box(Rect),
+    /// The circle within this square.
+    Circle(Rect),
+}
+
 /// Draws notes, each in a place that the earlier ones have left free.
 pub struct NotePainter {
     pub space: FreeSpace,
@@ -47,10 +56,14 @@ pub struct NotePainter {
 }
 
 impl NotePainter {
-    /// Draws a note with a leader to the box of its subject.
-    pub fn draw(&mut self, text: &str, subject: Rect) {
+    /// Draws a note with a leader to the outline of its subject.
+    pub fn draw(&mut self, text: &str, outline: Outline) {
+        let (Outline::Box(subject) | Outline::Circle(subject)) = outline;
         let (Wrapped { lines, .. }, rect) = self.place(text, subject);
-        let line = leader(subject, rect);
+        let mut line = leader(subject, rect);
+        if let Outline::Circle(_) = outline {
+            line[0] = Direction::between(subject.center(), line[1]).step(subject.center(), subject.width / 2.0, 0.0);
+        }
         self.near_count += usize::from(line[0].distance(line[1]) <= NEAR_GAP);
         self.space.add_obstacle(rect);
         self.space.add_line(&line);

@@ -4,7 +4,7 @@ use view::scene::{NodeKind, Target};
 use view::{Link, Stage, shapes};
 
 use super::free_space::FreeSpace;
-use super::note::NotePainter;
+use super::note::{NotePainter, Outline};
 use super::{arrows, figures_within, veil};
 use crate::draw;
 use crate::layout::Layout;
@@ -20,16 +20,11 @@ pub fn draw(annotations: &Annotations, stage: &Stage, layout: &Layout, overflow:
     if stage.nodes.len() != layout.plan.seats.len() {
         return Overlay::default();
     }
-    let mut arrows = arrows::draw(annotations.arrows.as_deref().unwrap_or_default(), stage, layout);
-    let (notes, near_notes) = notes(annotations, stage, layout, overflow, &arrows.figures);
-    arrows.figures.extend(notes);
-    Overlay {
-        shading: Vec::new(),
-        spotlight: spotlight(&annotations.highlights, stage, layout),
-        notes: arrows.figures,
-        replaced_links: arrows.ends,
-        clear_count: arrows.clear_count + near_notes,
-    }
+    let mut overlay = annotations.still.as_ref().map(|still| arrows::draw(still, stage, layout)).unwrap_or_default();
+    let (notes, near_notes) = notes(annotations, stage, layout, overflow, &overlay.notes);
+    overlay.notes.extend(notes);
+    overlay.clear_count += near_notes;
+    Overlay { spotlight: spotlight(&annotations.highlights, stage, layout), ..overlay }
 }
 
 /// The index of the card that shows the node with this id. For a replica in a stack, that is the first one's.
@@ -149,15 +144,25 @@ fn notes(
     }
     for note in &annotations.notes {
         let subject = match &note.subject {
-            Subject::Node(id) => card_of(stage, id).map(|node| layout.plan.seats[node].body),
-            Subject::Site(site) => layout.sites().get(*site).map(|site| site.rect),
-            other => key_box(other, layout),
+            Subject::Node(id) => card_of(stage, id).map(|node| node_outline(stage, layout, node)),
+            Subject::Site(site) => layout.sites().get(*site).map(|site| Outline::Box(site.rect)),
+            other => key_box(other, layout).map(Outline::Box),
         };
         if let Some(subject) = subject {
             painter.draw(&note.text, subject);
         }
     }
     (painter.out.figures, painter.near_count)
+}
+
+/// A card with its status, or a circle.
+fn node_outline(stage: &Stage, layout: &Layout, node: usize) -> Outline {
+    let seat = &layout.plan.seats[node];
+    if !seat.detail.has_corners() {
+        return Outline::Circle(seat.body);
+    }
+    let status_height = stage.scene.as_ref().map_or(0.0, |scene| layout.status_height(scene, node));
+    Outline::Box(Rect { height: seat.body.height + status_height, ..seat.body })
 }
 
 /// It counts the room that the layout keeps for each node, besides what the node shows now. So a note rarely moves as a step plays.

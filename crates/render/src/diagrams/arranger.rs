@@ -6,6 +6,7 @@ use view::Stage;
 use view::layout::Position;
 
 use crate::diagrams::ring::overlay::{HeldPeer, OverlayArranger};
+use crate::layout::annotations::StillMarks;
 use crate::layout::arranger::FlowArranger;
 use crate::layout::diagram::{DiagramArranger, NewArranger, Options};
 use crate::layout::{Layout, Spread, Viewport};
@@ -23,6 +24,8 @@ pub struct Arranger {
     pub opened: Vec<String>,
     /// Whether a large architecture may exceed the viewport in order to keep its details, as it may in a file.
     pub may_grow: bool,
+    /// If set, the picture is a still, which needs room for these arrows and for nothing to come.
+    pub still: Option<StillMarks>,
     diagram: Option<Box<dyn DiagramArranger>>,
     flow: FlowArranger,
     overlay: OverlayArranger,
@@ -40,9 +43,9 @@ impl Arranger {
             layout
         } else if stage.by_hand.is_some() {
             // The reader chooses each step by the values on the cards, so those matter more than large text.
-            return self.flow.arrange(stage, self.held, Viewport { scale_wanted: viewport.scale_min, ..viewport });
+            return self.flow.arrange(stage, self.held, self.still.as_ref(), Viewport { scale_wanted: viewport.scale_min, ..viewport });
         } else {
-            return self.flow.arrange(stage, self.held, viewport);
+            return self.flow.arrange(stage, self.held, self.still.as_ref(), viewport);
         };
         layout.place_nodes(stage);
         Some(layout)

@@ -192,13 +192,11 @@ pub(crate) fn resting(stage: &Stage, layout: &Layout) -> Vec<Figure> {
     resting_under(&Overlay::default(), stage, layout)
 }
 
-/// Like [`resting`], with an overlay's spotlight. An intact link gives way to the overlay's arrows.
+/// Like [`resting`], with an overlay's spotlight. A link may give way to the overlay's arrows.
 pub(crate) fn resting_under(overlay: &Overlay, stage: &Stage, layout: &Layout) -> Vec<Figure> {
-    let is_replaced =
-        |link: &Link| overlay.replaced_links.iter().any(|&(a, b)| (a.min(b), a.max(b)) == (link.a, link.b));
     let mut figures = sides(stage, layout);
     figures.extend(backdrop(stage, layout));
-    figures.extend(stage.links.iter().filter(|it| !it.up() || !is_replaced(it)).flat_map(|it| link(stage, layout, it)));
+    figures.extend(stage.links.iter().filter(|it| !overlay.replaces(it)).flat_map(|it| link(stage, layout, it)));
     figures.extend((0..stage.nodes.len()).flat_map(|index| node(stage, layout, index)));
     figures.extend(gates(stage, layout));
     figures.extend_from_slice(&overlay.spotlight);

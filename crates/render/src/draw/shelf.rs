@@ -140,7 +140,7 @@ fn log_cell(out: &mut Drawing, cell: &Cell, rect: Rect, shelf_style: ShelfStyle)
     match (cell.state, shelf_style) {
         (CellState::Lost, _) => marks::strike(out, rect, stroke(ink, 1.4)),
         (CellState::AtRisk, ShelfStyle::Beside) => marks::warning(out, Point::new(rect.center().x, rect.y - 1.0), 13.0),
-        (CellState::AtRisk, _) => marks::warning(out, Point::new(rect.right() - 4.0, rect.y + 3.0), 9.0),
+        (CellState::AtRisk, _) => marks::warning(out, Point::new(rect.right() - 2.0, rect.y + 1.0), 9.0),
         _ => {}
     }
 }

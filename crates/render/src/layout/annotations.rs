@@ -7,7 +7,8 @@ use std::fmt;
 use view::lens::sequence::Fate;
 use view::lens::space_time::SpaceTime;
 
-use view::Stage;
+use view::{Link, Stage};
+use view::geometry::Point;
 
 use super::Layout;
 use crate::shapes::figure::Figure;
@@ -76,6 +77,32 @@ pub struct StepArrow {
     pub fate: Fate,
 }
 
+impl StepArrow {
+    /// The height of each of its labels.
+    pub(crate) const LINE_HEIGHT: f64 = 15.0;
+}
+
+/// A link that a story has slowed down or made lossy.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LinkFault {
+    /// The ids of its ends.
+    pub ends: [String; 2],
+    /// Its latency and its loss rate: "300 ms".
+    pub text: String,
+}
+
+/// The ways in which a still differs from a moment of the animation.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct StillMarks {
+    /// They replace the traffic and the timers.
+    pub arrows: Vec<StepArrow>,
+    /// The arrows that the layout keeps room for. Those of all panels give each the same layout.
+    pub planned_arrows: Vec<StepArrow>,
+    pub link_faults: Vec<LinkFault>,
+    /// The indices of the parts of the board that are left out, in ascending order.
+    pub blank_parts: Vec<usize>,
+}
+
 /// The annotations of one step.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Annotations {
@@ -83,8 +110,8 @@ pub struct Annotations {
     pub highlights: Vec<Subject>,
     pub notes: Vec<Note>,
     pub cones: Vec<Cone>,
-    /// If set, the picture is a still, which has these arrows in place of its traffic and its timers.
-    pub arrows: Option<Vec<StepArrow>>,
+    /// If set, the picture is a still.
+    pub still: Option<StillMarks>,
     /// All of them in sentences, for a screen reader.
     pub description: String,
     /// Without it, nothing is drawn.
@@ -96,7 +123,7 @@ impl Annotations {
         highlights: Vec::new(),
         notes: Vec::new(),
         cones: Vec::new(),
-        arrows: None,
+        still: None,
         description: String::new(),
         annotator: None,
     };
@@ -116,6 +143,13 @@ impl Annotations {
         format!("{}. {}", picture.trim_end_matches('.'), self.description)
     }
 
+    /// Removes the parts of a stage that its still does without, if the picture is one.
+    pub(crate) fn trim_still(&self, stage: &mut Stage) {
+        if let Some(annotator) = self.annotator {
+            (annotator.trim_still)(self, stage);
+        }
+    }
+
     /// Draws them for a stage that is laid out.
     #[must_use]
     pub fn on_stage(&self, stage: &Stage, layout: &Layout, overflow: Overflow) -> Overlay {
@@ -131,6 +165,7 @@ impl Annotations {
 /// The code that draws annotations, behind function pointers. So the page downloads it only with the compiler of scenarios.
 #[derive(Clone, Copy)]
 pub struct Annotator {
+    pub(crate) trim_still: fn(&Annotations, &mut Stage),
     pub(crate) on_stage: fn(&Annotations, &Stage, &Layout, Overflow) -> Overlay,
     pub(crate) on_diagram: fn(&Annotations, &DiagramLayout<'_>) -> Overlay,
 }
@@ -168,13 +203,20 @@ pub struct Overlay {
     pub spotlight: Vec<Figure>,
     /// The arrows, notes and labels, above everything.
     pub notes: Vec<Figure>,
-    /// The ends of the links that have an arrow.
+    /// The ends of the links that are drawn only as arrows.
     pub replaced_links: Vec<(usize, usize)>,
     /// The number of arrows that a reader can follow, and of notes that stand right beside their subjects.
     pub clear_count: usize,
+    /// The lines of the arrows.
+    pub arrow_lines: Vec<Vec<Point>>,
 }
 
 impl Overlay {
+    /// Whether an arrow takes the place of a link.
+    pub(crate) fn replaces(&self, link: &Link) -> bool {
+        self.replaced_links.iter().any(|&(a, b)| (a.min(b), a.max(b)) == (link.a, link.b))
+    }
+
     /// The lower edge of the lowest text of a note, if there is one.
     pub(crate) fn bottom(&self) -> Option<f64> {
         self.notes.iter().filter_map(Figure::text_box).map(|rect| rect.bottom()).reduce(f64::max)

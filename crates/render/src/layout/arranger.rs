@@ -8,10 +8,12 @@ use view::scene::Flow;
 use view::side_summary::SideSummary;
 use view::sides::Sides;
 
+use super::annotations::StillMarks;
 use super::nudge::{self, Wish, footprint};
 use super::plan::Plan;
 use super::regions::gather::SplitSpec;
-use super::regions::{Regions, headings};
+use super::regions::{self, Regions, headings};
+use super::spacing::Spacing;
 use super::search::{self, ScaledPlan};
 use super::spec::Spec;
 use super::{Layout, Spread, Viewport, peers, placed};
@@ -46,8 +48,12 @@ impl FlowArranger {
     /// Lays out a stage that has the run's positions, or returns `None` if it has no scene.
     ///
     /// It moves the nodes to their stage points, and sets their outlines and the stage's placement.
-    pub fn arrange(&mut self, stage: &mut Stage, held: Option<usize>, viewport: Viewport) -> Option<Rc<Layout>> {
-        let spec = Spec::new(stage, stage.scene.as_ref()?);
+    pub fn arrange(&mut self, stage: &mut Stage, held: Option<usize>, still: Option<&StillMarks>, viewport: Viewport) -> Option<Rc<Layout>> {
+        let scene = stage.scene.as_ref()?;
+        let spec = match still {
+            Some(still) => Spec::of_still(stage, scene, still, viewport.width),
+            None => Spec::new(stage, scene),
+        };
         if self.plans.as_ref().is_none_or(|plans| plans.spec != spec || plans.viewport != viewport) {
             let unpartitioned = search::best_plan(&spec, None, viewport);
             self.plans = Some(Plans { spec, viewport, unpartitioned, gathered: None });
@@ -123,8 +129,10 @@ impl Plans {
         }
         // The notes of peers would reach across the border, unless there are only two.
         let may_stay = !layout.plan.has_roles || layout.plan.seats.len() == 2;
+        // Nobody sees the nodes of a still move, and each side looks best in a box of its own.
+        let is_roomy_still = self.spec.spacing == Spacing::ROOMY && layout.plan.flow != Flow::Mesh;
         let headings_fit = layout.headings.len() == input.summaries.len();
-        if layout.plan.regions.is_some() && may_stay && headings_fit {
+        if layout.plan.regions.is_some() && may_stay && headings_fit && !is_roomy_still {
             return layout;
         }
 
@@ -135,6 +143,9 @@ impl Plans {
             (sides.clone(), search::best_plan(&self.spec, Some(&split), viewport))
         });
         let mut layout = input.layout(&self.spec, gathered, None);
+        if is_roomy_still {
+            regions::shrink_to_nodes(&mut layout.plan, !input.summaries.is_empty());
+        }
         input.add_headings(&mut layout);
         layout
     }

@@ -18,12 +18,13 @@ pub struct GroupSeat {
     pub label_bytes: usize,
 }
 
-/// Places the scene's groups. If their labels would collide, each keeps only the part before its colon.
+/// Places the scene's groups. If their labels would collide or stick out, each keeps only the part before its colon.
 pub fn place(plan: &Plan, scene: &Scene) -> Vec<GroupSeat> {
     let seats = place_labeled(plan, scene, str::len);
     let collides = |(index, seat): (usize, &GroupSeat)| {
         let mut others = seats[..index].iter().map(|it| it.label).chain(plan.seats.iter().map(|it| it.body));
-        others.any(|other| other.intersects(&seat.label))
+        let fits = seat.outlines.iter().any(|outline| outline.right() >= seat.label.right());
+        !fits || others.any(|other| other.intersects(&seat.label))
     };
     if seats.iter().enumerate().any(collides) {
         return place_labeled(plan, scene, |label| label.find(':').unwrap_or(label.len()));

@@ -78,7 +78,7 @@ impl LogTable {
             (table, Rect { width: area.width - width - 16.0, ..area })
         } else {
             let table = Rect::new(area.center().x - width / 2.0, area.bottom() - height, width, height);
-            (table, Rect { height: area.height - height - 4.0, ..area })
+            (table, Rect { height: area.height - height - 4.0 - spec.spacing.inset, ..area })
         };
 
         let rows = spec.log_owners().enumerate().map(|(row, node)| {

@@ -43,6 +43,7 @@ pub(crate) mod routes;
 mod search;
 pub(crate) mod shelf_window;
 pub(crate) mod sites;
+mod spacing;
 pub(crate) mod spec;
 mod spread;
 mod tiers;
@@ -129,21 +130,6 @@ impl Layout {
         let rows = scene.cards.iter().filter_map(|card| Some(seats.get(card.node)?.detail.rows(card.rows.len())));
         let shelves = seats.iter().filter(|seat| seat.shelf.is_some());
         1 + self.plan.board.iter().flatten().count() + shelves.count() + rows.sum::<usize>()
-    }
-
-    /// The number of links that pass behind no other node.
-    #[must_use]
-    pub fn clear_links(&self, stage: &Stage) -> usize {
-        const SAMPLES: u32 = 24;
-        let is_clear = |link: &&view::Link| {
-            let others = || stage.shown_nodes().filter(|node| ![link.a, link.b].contains(node));
-            (1..SAMPLES).all(|sample| {
-                let point = shapes::point_on_link(stage, (link.a, link.b), f64::from(sample) / f64::from(SAMPLES));
-                others().all(|node| !self.plan.seats[node].body.contains(point))
-            })
-        };
-        // A mesh has too many links to tell, and a taller stage only enlarges it.
-        if self.plan.flow == Flow::Mesh { 0 } else { stage.links.iter().filter(is_clear).count() }
     }
 
     /// Whether its nodes, keys and parts have the same places as those of another layout.
@@ -272,6 +258,9 @@ impl Layout {
 
         let gates = routes::gates(&plan, &spec.gates);
         let known_route = |a: usize, b: usize| {
+            if !spec.may_have_label(a, b) && routes::are_neighbors(&plan, a, b) {
+                return Some(&[][..]);
+            }
             let previous = previous.filter(|previous| previous.gates == gates)?;
             let stays = |node: usize| previous.plan.seats.get(node).is_some_and(|it| it.body == plan.seats[node].body);
             (stays(a) && stays(b)).then(|| previous.placement.route(a, b).unwrap_or_default())

@@ -14,7 +14,7 @@ use view::scene::{Headline, NodeKind, Scene, ShelfKind};
 use view::sides::Sides;
 use view::{Condition, Node, Picture, Renames, Stage, Wording};
 
-use super::annotations::{Annotations, StepArrow};
+use super::annotations::Annotations;
 
 /// A part of a picture that can be shown or hidden.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -314,7 +314,7 @@ impl Reveal {
             node.place = self.places.get(&node.id).copied();
             self.clear_unless(Part::Timers, &mut node.timer_us);
             // Timers are drawn above the veil of a highlight.
-            node.timer_us.take_if(|_| self.annotations.dims(&node.id) || self.annotations.arrows.is_some());
+            node.timer_us.take_if(|_| self.annotations.dims(&node.id) || self.annotations.still.is_some());
             self.clear_unless(Part::Terms, &mut node.label);
             self.clear_unless(Part::Statuses, &mut node.remark);
         }
@@ -356,26 +356,7 @@ impl Reveal {
                 scene.controls.clear();
             }
         }
-        if let Some(arrows) = &self.annotations.arrows {
-            remove_traffic(stage, arrows);
-            self.hide_bare_process(stage);
-        }
-    }
-
-    /// The only node of a lab on one machine is there to be selected. A still needs it only for a fault or an annotation.
-    fn hide_bare_process(&self, stage: &mut Stage) {
-        let has_own_board = stage
-            .scene
-            .as_ref()
-            .is_some_and(|scene| !scene.board.is_empty() && scene.board.iter().all(|part| part.owner.is_none()));
-        let is_annotated = !self.annotations.description.is_empty();
-        if let [only] = &mut stage.nodes[..]
-            && has_own_board
-            && !is_annotated
-            && only.condition == Condition::Up
-        {
-            only.is_hidden = true;
-        }
+        self.annotations.trim_still(stage);
     }
 
     fn apply_to_scene(&self, scene: &mut Scene, nodes: &[Node]) {
@@ -429,20 +410,6 @@ impl Reveal {
             *value = T::default();
         }
     }
-}
-
-/// Keeps only the messages that a story holds back, unless an arrow shows their link.
-fn remove_traffic(stage: &mut Stage, arrows: &[StepArrow]) {
-    stage.losses.clear();
-    if let Some(scene) = &mut stage.scene {
-        scene.moves.clear();
-    }
-    stage.messages.retain(|message| {
-        let is_held = message.held_at_ppm.is_some() || stage.by_hand.is_some();
-        let (from, to) = (&stage.nodes[message.from].id, &stage.nodes[message.to].id);
-        let has_arrow = arrows.iter().any(|arrow| arrow.from == *from && arrow.to == *to);
-        is_held && !has_arrow && message.label.as_ref().is_some_and(|label| !label.is_routine)
-    });
 }
 
 /// The size of a scene's quorum. There is none while the members change.

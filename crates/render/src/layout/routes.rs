@@ -3,7 +3,7 @@
 use view::geometry::{Point, Size, evenly_spaced};
 use view::scene::Flow;
 
-use super::plan::{Plan, Seat};
+use super::plan::{Plan, Seat, ShelfStyle};
 use super::{mesh_routes, sites};
 use crate::shapes::rect::Rect;
 
@@ -74,10 +74,14 @@ pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
 
     for gate in &mut gates {
         let Point { x, y } = gate.switch.center();
+        // The link comes from its source's side of the switch.
+        let toward_source = plan.seats[gate.ends.0].body.center() - gate.switch.center();
+        let offset = if plan.flow == Flow::Down { toward_source.x } else { toward_source.y };
+        let away = if offset > SWITCH.height { -1.0 } else { 1.0 };
         let mut places = [GATE_TEXT, GATE_WORD].into_iter().flat_map(|Size { width, height }| {
             let (aside, below) = ((SWITCH.width + width) / 2.0 + 2.0, (SWITCH.height + height) / 2.0 + 2.0);
             let (dx, dy) = if plan.flow == Flow::Down { (aside, 0.0) } else { (0.0, below) };
-            [1.0, -1.0].map(|side| Rect::around(Point::new(x + side * dx, y + side * dy), width, height))
+            [away, -away].map(|side| Rect::around(Point::new(x + side * dx, y + side * dy), width, height))
         });
         let is_free = |rect: &Rect| plan.bounds.encloses(rect) && rect.is_clear_of(&taken);
         gate.text = places.find(is_free);
@@ -147,6 +151,17 @@ fn route(plan: &Plan, gates: &[GateSeat], a: usize, b: usize, known: Option<&[Po
     Some(evenly_spaced(&points, segments))
 }
 
+/// Whether two cards stand side by side in a tier, with room for a straight link between them.
+pub fn are_neighbors(plan: &Plan, a: usize, b: usize) -> bool {
+    const LENGTH_MIN: f64 = 16.0;
+    let (from, to) = (&plan.seats[a], &plan.seats[b]);
+    let gaps = from.extent().gaps(&to.extent());
+    let both = from.body.union(&to.body);
+    let is_between = |(node, seat): (usize, &Seat)| node != a && node != b && seat.body.intersects(&both);
+    let is_long_enough = gaps.width >= LENGTH_MIN || gaps.height >= 0.0;
+    from.tier == to.tier && is_long_enough && !plan.seats.iter().enumerate().any(is_between)
+}
+
 /// The rectangles that the curve between two nodes joins.
 fn hulls(from: &Seat, to: &Seat) -> (Rect, Rect) {
     (from.hull_toward(to), to.hull_toward(from))
@@ -160,12 +175,14 @@ fn through_gate(plan: &Plan, gate: &GateSeat) -> Vec<Point> {
     points
 }
 
-/// Returns the first candidate curve with the fewest points behind other cards, on the board or outside the stage.
+/// Returns the first candidate curve with the fewest points behind other cards, on a log, on the board or outside the stage.
 fn least_hidden_curve(plan: &Plan, a: usize, b: usize) -> Vec<Point> {
     let others = plan.seats.iter().enumerate().filter(|(index, _)| *index != a && *index != b);
     let mut obstacles: Vec<Rect> =
         others.flat_map(|(_, seat)| seat.frame().into_iter().chain([seat.slot().grown(2.0)])).collect();
     obstacles.extend(plan.board.iter().flatten());
+    let logs = plan.seats.iter().filter_map(|seat| seat.shelf).filter(|shelf| shelf.style == ShelfStyle::Beside);
+    obstacles.extend(logs.map(|log| log.room));
     let bounds = plan.shared_box(a, b).unwrap_or(plan.bounds);
     let is_hidden = |point: &&Point| !bounds.contains(**point) || obstacles.iter().any(|it| it.contains(**point));
 

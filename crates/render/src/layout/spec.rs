@@ -2,15 +2,20 @@
 //! room that an author's words need.
 
 use view::Stage;
+use view::geometry::Size;
 use view::layout::Place;
 use view::scene::{Card, Content, Flow, Lesson, NodeKind, Scene, ShelfKind};
 
+use super::annotations::{StepArrow, StillMarks};
+use super::spacing::Spacing;
 use super::word_room::WordRoom;
 use crate::board::SizeRange;
 use crate::shapes::text::Font;
 
 /// The most nodes in a tier that are told apart by name.
 const NAMED_MAX: usize = 8;
+/// A still that is narrower than this has no space to spare, in pixels.
+const ROOMY_WIDTH_MIN: f64 = 560.0;
 
 /// The input of the layout.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -30,6 +35,9 @@ pub struct Spec {
     pub has_terse_logs: bool,
     /// Whether it has only the nodes of one side.
     pub is_subset: bool,
+    /// If set, it is a still with these arrows.
+    pub still_arrows: Option<Vec<ArrowSpec>>,
+    pub spacing: Spacing,
 }
 
 /// The facts that decide a node's size.
@@ -65,8 +73,25 @@ pub struct NodeSpec {
     pub lesson_row: Option<usize>,
     /// The place that an author has given it.
     pub place: Option<Place>,
-    /// Whether it is left out of a picture with such places. In any other, a hidden node keeps its room.
+    /// Whether it is left out of a picture with such places, or of a still of one machine. In any other, a hidden node keeps its room.
     pub is_hidden: bool,
+}
+
+/// An arrow of a still.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct ArrowSpec {
+    pub ends: (usize, usize),
+    /// The size of its label's text.
+    pub label: Size,
+}
+
+impl ArrowSpec {
+    fn new(stage: &Stage, arrow: &StepArrow) -> Option<Self> {
+        let index = |id: &str| stage.nodes.iter().position(|node| node.id == id);
+        let width = arrow.labels.iter().map(|(text, _)| Font::SMALL_BOLD.width(text)).fold(0.0, f64::max);
+        let height = arrow.labels.len() as f64 * StepArrow::LINE_HEIGHT;
+        Some(Self { ends: (index(&arrow.from)?, index(&arrow.to)?), label: Size::new(width, height) })
+    }
 }
 
 /// The facts that decide a part's place.
@@ -110,7 +135,7 @@ impl NodeSpec {
             label_width: Font::SMALL_BOLD.width(stage.name(card.node)),
             chars: card.chars,
             word_room: if stage.renames.has_wording() {
-                WordRoom::of(card, &scene.shelves)
+                WordRoom::of(card, &scene.shelves).limited()
             } else {
                 WordRoom::default()
             },
@@ -157,7 +182,32 @@ impl Spec {
             sites: stage.sites.list.iter().map(|site| site.nodes.clone()).collect(),
             has_terse_logs: scene.shelves.iter().any(|shelf| shelf.is_terse),
             is_subset: false,
+            still_arrows: None,
+            spacing: Spacing::TIGHT,
         }
+    }
+
+    /// The spec of a still of this width, in pixels. Its values never change, so each one gets the room that it needs.
+    pub fn of_still(stage: &Stage, scene: &Scene, still: &StillMarks, width: f64) -> Self {
+        let spacing = if width < ROOMY_WIDTH_MIN { Spacing::TIGHT } else { Spacing::ROOMY };
+        let arrows = still.planned_arrows.iter().filter_map(|arrow| ArrowSpec::new(stage, arrow));
+        let mut spec = Self { still_arrows: Some(arrows.collect()), spacing, ..Self::new(stage, scene) };
+        for (node, card) in spec.nodes.iter_mut().zip(&scene.cards) {
+            let words = WordRoom::of(card, &scene.shelves);
+            node.word_room = if spacing == Spacing::ROOMY { words.padded() } else { words.limited() };
+            node.is_hidden |= scene.cards.len() == 1 && stage.nodes[card.node].is_hidden;
+        }
+        spec
+    }
+
+    /// The arrows, if it is a still.
+    pub fn arrows(&self) -> &[ArrowSpec] {
+        self.still_arrows.as_deref().unwrap_or_default()
+    }
+
+    /// Whether the link between two nodes has to keep room for the label of a message.
+    pub fn may_have_label(&self, a: usize, b: usize) -> bool {
+        self.still_arrows.is_none() || self.arrows().iter().any(|arrow| arrow.ends == (a, b) || arrow.ends == (b, a))
     }
 
     /// The same scene with only some of its nodes. They keep their indices.

@@ -14,8 +14,8 @@ use super::queue::QueueSize;
 use super::spec::{NodeSpec, Spec};
 use crate::shapes::rect::Rect;
 
-/// The least space between neighbors in a tier.
-const NEIGHBOR_GAP: f64 = 6.0;
+/// The space between the lanes of a tier.
+const LANE_GAP: f64 = 6.0;
 const LOG_CELL_PITCH: f64 = 34.0;
 const LOG_CELL_HEIGHT: f64 = 28.0;
 /// The space between a card and its log.
@@ -24,6 +24,12 @@ const PHONE_WIDTH: f64 = 400.0;
 
 /// The score for a part of the board that has an owner, on top of its fit. Its full width earns as much again.
 const ANNEX_SCORE: f64 = 120.0;
+
+/// The score for gaps of the wanted size, and the same where a still's arrows need them.
+const GAP_SCORE: f64 = 60.0;
+const ARROW_GAP_SCORE: f64 = 150.0;
+/// The length of an arrow beyond its label.
+const LABEL_ROOM: f64 = 60.0;
 
 /// The score that a tier loses by taking several lanes, because links then pass between its nodes.
 const WRAP_COST: f64 = 600.0;
@@ -43,7 +49,7 @@ struct Choice {
 
 impl Choice {
     fn total_depth(&self) -> f64 {
-        self.lanes as f64 * (self.depth + NEIGHBOR_GAP) - NEIGHBOR_GAP
+        self.lanes as f64 * (self.depth + LANE_GAP) - LANE_GAP
     }
 }
 
@@ -112,12 +118,17 @@ impl Tiers<'_> {
     fn gap_before(&self, tier: usize) -> Gap {
         let is_in_tier = |index: usize| self.spec.nodes.iter().any(|node| node.node == index && node.tier == tier);
         let gated = self.spec.gates.iter().any(|&(_, to)| is_in_tier(to));
-        match (self.flow, gated) {
+        let gap = match (self.flow, gated) {
             (Flow::Right, false) => Gap { least: 44.0, wanted: 140.0, most: 260.0 },
             (Flow::Right, true) => Gap { least: 124.0, wanted: 250.0, most: 330.0 },
             (_, false) => Gap { least: 14.0, wanted: 64.0, most: 130.0 },
             (_, true) => Gap { least: 64.0, wanted: 110.0, most: 170.0 },
-        }
+        };
+
+        let entering = self.spec.arrows().iter().filter(|arrow| is_in_tier(arrow.ends.0) != is_in_tier(arrow.ends.1));
+        let label_depth = entering.map(|arrow| self.oriented(arrow.label.width, arrow.label.height).0).fold(0.0, f64::max);
+        let wanted = gap.wanted.max(gap.least + label_depth + LABEL_ROOM * f64::from(label_depth > 0.0));
+        Gap { wanted, most: gap.most.max(wanted + 1.0), ..gap }
     }
 
     /// Tries every combination of choices. `spare` is the depth that is left for them and the gaps.
@@ -129,7 +140,8 @@ impl Tiers<'_> {
         let Some((choices, later)) = tiers.split_first() else {
             let wanted: f64 = gaps.iter().map(|gap| gap.wanted).sum();
             let roominess = if gaps.is_empty() { 1.0 } else { ((spare - least) / (wanted - least)).min(1.0) };
-            return Some((60.0 * roominess, Vec::new()));
+            let weight = if self.spec.arrows().is_empty() { GAP_SCORE } else { ARROW_GAP_SCORE };
+            return Some((weight * roominess, Vec::new()));
         };
 
         let mut best: Option<(f64, Vec<&Choice>)> = None;
@@ -187,6 +199,7 @@ impl Tiers<'_> {
         shelves: Shelves,
         annex: Option<(Fit, f64)>,
     ) -> Option<Choice> {
+        let spacing = self.spec.spacing.neighbors;
         let tier = nodes[0].tier;
         let count = nodes.len();
         let (_, room) = self.oriented(self.area.width, self.area.height);
@@ -203,7 +216,7 @@ impl Tiers<'_> {
             seat.group_height = group_height;
             if let (Some(size), Some((fit, share))) = (node.annex, annex) {
                 let per_row = if self.flow == Flow::Down { count as f64 } else { 1.0 };
-                let room = (self.area.width * share + NEIGHBOR_GAP) / per_row - NEIGHBOR_GAP - 2.0 * FRAME_PADDING;
+                let room = (self.area.width * share + spacing) / per_row - spacing - 2.0 * FRAME_PADDING;
                 let fitted = fit.size(size, room.floor())?;
                 // It is at least as wide as the card.
                 let annex_width = fitted.width.max(width);
@@ -222,7 +235,7 @@ impl Tiers<'_> {
         }
 
         let (depth, breadth) = self.oriented(envelope.width, envelope.height);
-        let per_lane = ((room + NEIGHBOR_GAP) / (breadth + NEIGHBOR_GAP)) as usize;
+        let per_lane = ((room + spacing) / (breadth + spacing)) as usize;
         let wraps = per_lane < count;
         let is_bare_dot = detail == Detail::Dot && matches!(shelves, Shelves::Dropped);
         let wraps_many_cards = wraps && nodes[0].is_one_of_many && !is_bare_dot;
@@ -241,7 +254,8 @@ impl Tiers<'_> {
     fn card_width(&self, nodes: &[&NodeSpec], detail: Detail, room: f64) -> f64 {
         let mut width = nodes.iter().map(|node| detail.size(node).width).fold(0.0, f64::max);
         if matches!(detail, Detail::Compact(_)) {
-            let share = (room + NEIGHBOR_GAP) / nodes.len() as f64 - NEIGHBOR_GAP;
+            let spacing = self.spec.spacing.neighbors;
+            let share = (room + spacing) / nodes.len() as f64 - spacing;
             // Above a board, three columns have to fit across a phone.
             let column = if self.spec.has_free_parts() && self.area.width < PHONE_WIDTH { 90.0 } else { 100.0 };
             width = width.max(if self.flow == Flow::Down { share.min(COMPACT_WIDTH_MAX).floor() } else { column });
@@ -303,17 +317,17 @@ impl Tiers<'_> {
             let per_lane = tier.seats.len().div_ceil(tier.lanes);
             let count = per_lane as f64;
             let gap_max = if per_lane == 2 && self.flow == Flow::Down { 0.22 * breadth } else { 44.0 };
-            let neighbor_gap = ((breadth - count * tier.breadth) / (count + 0.5)).min(gap_max).max(NEIGHBOR_GAP);
+            let neighbor_gap = ((breadth - count * tier.breadth) / (count + 0.5)).min(gap_max).max(self.spec.spacing.neighbors);
             let first = side + (breadth - count * (tier.breadth + neighbor_gap) + neighbor_gap) / 2.0;
             for (index, (node, seat)) in tier.seats.iter().enumerate() {
-                let lane = (index / per_lane) as f64 * (tier.depth + NEIGHBOR_GAP);
+                let lane = (index / per_lane) as f64 * (tier.depth + LANE_GAP);
                 let across = first + (index % per_lane) as f64 * (tier.breadth + neighbor_gap);
                 seats[*node] = seat.clone();
                 let (x, y) = self.oriented(along + lane, across);
                 seats[*node].shift(Point::new(x, y));
                 if seat.group_height > 0.0 {
                     // In a column, a group's sides have no neighbor to keep clear of.
-                    let least = if self.flow == Flow::Right { NEIGHBOR_GAP } else { 0.0 };
+                    let least = if self.flow == Flow::Right { LANE_GAP } else { 0.0 };
                     group_padding = group_padding.min(least.max(neighbor_gap / 2.0));
                 }
             }

@@ -27,6 +27,25 @@ pub struct WordRoom {
 }
 
 impl WordRoom {
+    /// The same within the limits of a phone.
+    pub const fn limited(self) -> Self {
+        Self {
+            full_width: self.full_width.min(FULL_WIDTH_MAX),
+            compact_width: self.compact_width.min(COMPACT_WIDTH_MAX),
+            cell_pitch: self.cell_pitch.min(CELL_PITCH_MAX),
+        }
+    }
+
+    /// The same with some space around each text, and wider limits.
+    pub const fn padded(self) -> Self {
+        const PADDING: f64 = 10.0;
+        Self {
+            full_width: self.full_width.min(1.5 * FULL_WIDTH_MAX),
+            compact_width: self.compact_width.min(2.0 * COMPACT_WIDTH_MAX) + PADDING,
+            cell_pitch: self.cell_pitch.min(1.5 * CELL_PITCH_MAX) + PADDING,
+        }
+    }
+
     /// All logs of a scene share one pitch, so that their positions line up.
     pub fn of(card: &Card, shelves: &[Shelf]) -> Self {
         let mut full = card.status.as_ref().map_or(0.0, |it| Font::SMALL_BOLD.width(&it.text) + STATUS_MARGIN);
@@ -44,9 +63,9 @@ impl WordRoom {
         let cell_pitch = cells.map(|cell| Font::SMALL_BOLD.width(&cell.text) + 1.0).fold(0.0, f64::max);
         let rounded = |width: f64| ((width - STEP_OFFSET) / STEP).ceil() * STEP + STEP_OFFSET;
         Self {
-            full_width: rounded(full).min(FULL_WIDTH_MAX),
-            compact_width: rounded(compact).min(COMPACT_WIDTH_MAX),
-            cell_pitch: cell_pitch.ceil().min(CELL_PITCH_MAX),
+            full_width: rounded(full),
+            compact_width: rounded(compact),
+            cell_pitch: cell_pitch.ceil(),
         }
     }
 }

@@ -20,6 +20,7 @@ use crate::shapes::color::Color;
 use crate::shapes::figure::{Figure, ICON_BOX, StyleClass, push_number};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
+use crate::shapes::text_direction::TextDirection;
 
 /// The defaults of a file. The fallback fonts are close to Inter in width. A page's direction must not move its texts.
 pub(crate) const ROOT_ATTRIBUTES: &str = "fill=\"none\" font-weight=\"400\" font-family=\"Inter,Helvetica,Arial,sans-serif\" text-rendering=\"geometricPrecision\" direction=\"ltr\"";
@@ -93,12 +94,6 @@ pub(crate) fn background(class: &str, width: f64, height: f64) -> String {
     out + "/>"
 }
 
-/// Whether the first letter of a text belongs to a script that runs from right to left.
-fn is_right_to_left(text: &str) -> bool {
-    let first_letter = text.chars().find(|character| character.is_alphabetic());
-    matches!(first_letter, Some('\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}'))
-}
-
 /// Appends the attributes that fit a text to its width in the page's font. Other scripts have no known widths.
 fn push_text_length(out: &mut String, font: Font, text: &str) {
     if text.chars().count() > 2 && text.chars().all(|it| matches!(it, ' '..='ÿ' | '\u{2000}'..='\u{2bff}')) {
@@ -147,7 +142,10 @@ fn elements(figures: &[Figure], medium: Medium) -> String {
                     Anchor::End => " text-anchor=\"end\"",
                 });
                 // An isolate gives the text its own direction, and leaves its anchor where it is.
-                let (open, close) = if is_right_to_left(text) { ("\u{2067}", "\u{2069}") } else { ("", "") };
+                let (open, close) = match TextDirection::of(text) {
+                    TextDirection::RightToLeft => ("\u{2067}", "\u{2069}"),
+                    TextDirection::LeftToRight => ("", ""),
+                };
                 let _ = write!(out, ">{open}{}{close}</text>", Escaped(text));
             }
         }
@@ -261,6 +259,7 @@ impl Canvas {
         let height = viewport.height - Header::new(viewport.width.round(), headlines.len(), caption).height;
         let mut arranger = Arranger::default();
         arranger.may_grow = true;
+        arranger.still.clone_from(&annotations.still);
         let layout = arranger.arrange(&mut stage, Viewport { height, ..viewport });
 
         let layout = layout.expect("every lab's stage has a scene");

@@ -11,3 +11,4 @@ pub(crate) mod marks;
 pub(crate) mod path;
 pub(crate) mod rect;
 pub(crate) mod text;
+pub(crate) mod text_direction;

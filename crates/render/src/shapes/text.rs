@@ -2,6 +2,8 @@
 
 use view::Renames;
 
+use super::text_direction::TextDirection;
+
 /// The widths of the printable ASCII characters in Inter at weight 400, in hundredths of the font size, rounded up.
 const REGULAR: [u8; 95] = [
     29, 29, 47, 64, 65, 99, 65, 30, 37, 37, 51, 67, 29, 46, 29, 37, 64, 41, 61, 62, 65, 60, 63, 57, 62, 63, 29, 31, 67,
@@ -105,7 +107,7 @@ impl Font {
         [text, clause, if is_negation { clause } else { word }].into_iter().find(|text| self.width(text) <= room)
     }
 
-    /// Breaks a text into lines at spaces.
+    /// Breaks a text into lines at spaces. All of them keep its direction.
     pub fn wrap(self, text: &str, room: f64) -> Vec<String> {
         let mut lines: Vec<String> = Vec::new();
         for word in text.split(' ').filter(|word| !word.is_empty()) {
@@ -114,7 +116,7 @@ impl Font {
                     line.push(' ');
                     line.push_str(word);
                 }
-                _ => lines.push(word.to_owned()),
+                _ => lines.push(TextDirection::of(text).apply(word.to_owned())),
             }
         }
         lines
@@ -177,6 +179,12 @@ mod tests {
         assert_eq!(font.whole_or_first_word("Alice’s bank", 50.0), Some("Alice"));
         assert_eq!(font.whole_or_first_word("Coordinator", 50.0), None);
         assert_eq!(font.wrap("so the money stays locked", 90.0), ["so the money", "stays locked"]);
+    }
+
+    #[test]
+    fn a_wrapped_line_keeps_the_direction_of_its_paragraph() {
+        assert_eq!(Font::BODY.wrap("The leader is דוד.", 90.0), ["The leader is", "\u{200e}דוד."]);
+        assert_eq!(Font::BODY.wrap("המנהיג הוא Oslo.", 90.0), ["המנהיג הוא", "\u{200f}Oslo."]);
     }
 
     #[test]

@@ -244,7 +244,14 @@ pub fn of_claim(claim: &Claim, playhead: &Playhead) -> String {
                 .find(|((name, _), _)| name == id)
                 .map(|(_, figure)| format!("“{}” is now {}.", figure.name, figure.text))
         }
-        Claim::Node(_) => Some(sentence(print::claim(claim, cast))),
+        Claim::Node(it) => {
+            let text = print::claim(claim, cast);
+            // A sentence joins its last two subjects with "and".
+            match (it.nodes.ids(), text.strip_prefix(&print::nodes(&it.nodes, cast))) {
+                (Some(ids), Some(predicate)) => Some(sentence(format!("{}{predicate}", cast.names(&ids)))),
+                _ => Some(sentence(text)),
+            }
+        }
         Claim::Everywhere(_) | Claim::Committed(_) | Claim::Lost(_) => Some(format!("{}.", print::claim(claim, cast))),
         Claim::Request(_) => Some(format!("The {}.", print::claim(claim, cast).trim_start_matches("all "))),
         _ => None,

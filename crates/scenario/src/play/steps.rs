@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use render::TextDirection;
 use render::layout::reveal::{Part, Reveal, Worksheet};
 use session::run::Run;
 use tours::words::Span;
@@ -14,6 +15,7 @@ use super::picture::Picture;
 use super::playhead::Playhead;
 use super::{ring_figure, wording};
 use crate::story::action::Action;
+use crate::story::cast::Cast;
 use crate::story::{Shown, Statement, Story};
 
 /// The shortest and the longest time that a step takes to watch, unless its caption takes longer to read.
@@ -151,7 +153,7 @@ fn step(story: &Story, performer: &Performer, draft: &Draft, stop: &StepPlan) ->
     });
 
     Step {
-        words: vec![vec![Span::Plain(lab::input::text::for_display(&draft.caption))]],
+        words: vec![vec![Span::Plain(displayed_caption(draft, &playhead.cast))]],
         base: performer.base.clone(),
         slide: Vec::new(),
         anew: false,
@@ -171,6 +173,15 @@ fn step(story: &Story, performer: &Performer, draft: &Draft, stop: &StepPlan) ->
         go_on: false,
         notes: String::new(),
     }
+}
+
+/// A caption runs in the direction of its language, even if it begins with a name in another script. Ours are in English.
+fn displayed_caption(draft: &Draft, cast: &Cast) -> String {
+    let caption = lab::input::text::for_display(&draft.caption);
+    let rests = cast.members.iter().filter_map(|member| caption.strip_prefix(&member.name));
+    let sentence = rests.filter(|rest| rest.contains(char::is_alphabetic)).min_by_key(|rest| rest.len());
+    let direction = if draft.is_authors { TextDirection::of(sentence.unwrap_or(&caption)) } else { TextDirection::LeftToRight };
+    direction.apply(caption)
 }
 
 /// A step's picture with the author's keys, values and names, and without the nodes that the story does not use.

@@ -11,9 +11,11 @@
 //! | `order` | Puts the two ends of an arrow into one row, wherever that keeps each lifeline's order |
 //! | `live` | Follows a run that a reader plays |
 //! | `step_arrows` | Sums up one step's arrows, for a still of the stage |
+//! | `link_faults` | Lists the slow and lossy links, for that still |
 
 mod changes;
 mod events;
+mod link_faults;
 mod live;
 mod order;
 mod repeats;
@@ -23,13 +25,13 @@ mod step_arrows;
 mod trace;
 
 use lab::InputError;
-use render::layout::annotations::Annotations;
+use render::layout::annotations::{Annotations, StillMarks};
 use render::layout::reveal::Reveal;
 use view::lens::sequence::{ARROWS_MAX, LIFELINES_MAX, Sequence};
 
 use crate::run::Run;
+use crate::session::Session;
 pub use live::LiveSequence;
-pub use step_arrows::step_arrows;
 use trace::Tracer;
 
 /// The most simulation steps that a story's diagram covers.
@@ -120,4 +122,16 @@ fn commonest_kinds(sequence: &Sequence) -> Vec<&'static str> {
         kinds.push(kind);
     }
     kinds
+}
+
+/// The marks for a still of the step that begins after the simulation step `base_step`, at a session's present moment.
+#[must_use]
+pub fn still_marks(session: &Session, base_step: u64) -> StillMarks {
+    let arrows = step_arrows::step_arrows(session, base_step);
+    StillMarks {
+        planned_arrows: arrows.clone(),
+        arrows,
+        link_faults: link_faults::link_faults(session),
+        blank_parts: render::annotate::blank_parts(&session.revealed_stage()),
+    }
 }

@@ -47,6 +47,9 @@ impl Session {
                 continue;
             }
             let links = cuts.links();
+            if outages.last().is_some_and(|last| last.until_us.is_none() && last.links == links) {
+                continue;
+            }
             if let Some(last) = outages.last_mut() {
                 last.until_us.get_or_insert(*at_us);
             }

@@ -44,7 +44,7 @@ impl Session {
         let mut stage = self.stage_with(&self.scene_names);
         self.reword_stage(&mut stage);
         if let Some(scene) = &mut stage.scene
-            && (self.renames.has_wording() || self.reveal.versions.is_some())
+            && (self.renames.has_wording() || self.reveal.versions.is_some() || self.reveal.annotations.still.is_some())
         {
             render::board::make_room(scene);
         }

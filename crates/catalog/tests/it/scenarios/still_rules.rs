@@ -151,7 +151,7 @@ fn arrows(text: &str) -> Vec<String> {
         let labels: Vec<&str> = arrow.labels.iter().map(|(text, _)| text.as_str()).collect();
         format!("{}>{} {} {:?}", arrow.from, arrow.to, labels.join("/"), arrow.fate)
     };
-    session.reveal().annotations.arrows.iter().flatten().map(describe).collect()
+    session.reveal().annotations.still.iter().flat_map(|still| &still.arrows).map(describe).collect()
 }
 
 #[test]

@@ -113,8 +113,9 @@ impl SplitSpec {
     fn fill(&self, regions: Regions, area: Rect, flow: Flow, logs: LogPlace) -> Option<Plan> {
         let top = if self.has_headings { headings::ROOM_HEIGHT } else { 1.0 };
         let inner = |it: Rect| Rect::new(it.x + PADDING, it.y + top, it.width - 2.0 * PADDING, it.height - top - 2.0);
+        let inset = self.bridges.spacing.inset;
         let mut rooms: Vec<_> =
-            regions.boxes.iter().map(|&(side, rect)| (&self.sides[side].spec, inner(rect))).collect();
+            regions.boxes.iter().map(|&(side, rect)| (&self.sides[side].spec, inner(rect).grown(-inset))).collect();
         rooms.extend(regions.bridges.iter().map(|rect| (&self.bridges, rect.grown(-2.0))));
         let parts = if flow == Flow::Mesh {
             huddle::plans(&rooms, area.center())?

@@ -10,6 +10,7 @@ use crate::layout::Layout;
 use crate::layout::annotations::Overlay;
 use crate::output::export_header::HEADLINE_PITCH;
 use crate::shapes::bounds;
+use crate::shapes::color::Color;
 use crate::shapes::figure::Figure;
 use crate::shapes::rect::Rect;
 
@@ -47,6 +48,10 @@ impl Transform {
     pub fn apply(self, rect: Rect) -> Rect {
         let Self { origin, scale } = self;
         Rect::new(origin.x + rect.x * scale, origin.y + rect.y * scale, rect.width * scale, rect.height * scale)
+    }
+
+    fn invert(self, rect: Rect) -> Rect {
+        Self { origin: self.origin * (-1.0 / self.scale), scale: 1.0 / self.scale }.apply(rect)
     }
 }
 
@@ -119,6 +124,16 @@ impl Frame {
     pub(crate) fn shift(&mut self, by: Point) {
         for layer in [&mut self.resting, &mut self.moving].into_iter().chain(&mut self.headlines) {
             layer.transform.origin = layer.transform.origin + by;
+        }
+    }
+
+    /// Makes the veil of a highlight cover this area, in pixels, and nothing else.
+    pub(crate) fn fit_veil(&mut self, area: Rect) {
+        let area = self.resting.transform.invert(area);
+        for figure in &mut self.resting.figures {
+            if let Figure::Path { fill: Color::Veil, d, .. } = figure {
+                *d = format!("M{:.1} {:.1}h{:.1}v{:.1}H{0:.1}z", area.x, area.y, area.width, area.height);
+            }
         }
     }
 

@@ -57,6 +57,7 @@ impl Panels {
         let mut height: f64 = 0.0;
         for (number, Panel { mut frame, caption, alert }) in (1..).zip(panels) {
             frame.shift(Point::new(MARGIN + PADDING, (MARGIN + INSET - ink.y).round()));
+            frame.fit_veil(outline);
             let mut footer = Footer::new(cell_width, outline.bottom() + MARGIN);
             if is_numbered {
                 let mut border = Drawing::default();

@@ -1,0 +1,54 @@
+//! Counts the flaws of a still, so that it can take the size with the fewest.
+
+use view::geometry::{Point, segments_cross, stroke_length};
+use view::scene::Flow;
+use view::{Stage, shapes};
+
+use super::free_space::points_on;
+use crate::draw;
+use crate::layout::Layout;
+use crate::layout::annotations::Overlay;
+use crate::shapes::figure::Figure;
+use crate::shapes::rect::Rect;
+
+/// A shorter arrow is mostly head and label.
+const ARROW_LENGTH_MIN: f64 = 48.0;
+
+/// The number of stubby arrows, of texts that are shortened or touch another, and of lines that cross a text, a card or another line.
+#[must_use]
+pub fn count(stage: &Stage, layout: &Layout, overlay: &Overlay) -> usize {
+    if layout.custom.is_some() || layout.diagram.is_some() {
+        return 0;
+    }
+    let figures = draw::resting(stage, layout);
+    let is_shortened = |figure: &&Figure| matches!(figure, Figure::Text { text, .. } if text.contains('…'));
+    let texts: Vec<Rect> = figures.iter().filter_map(Figure::text_box).collect();
+    let mut count = figures.iter().filter(is_shortened).count() + count_pairs(&texts, Rect::intersects);
+
+    let links = stage.links.iter().filter(|link| stage.shows_link(link) && !overlay.replaces(link));
+    let mut lines: Vec<Vec<Point>> = links.map(|link| shapes::route(stage, link.a, link.b)).collect();
+    lines.extend_from_slice(&overlay.arrow_lines);
+    let outside_nodes = [draw::backdrop, draw::gates].map(|layer| layer(stage, layout));
+    let mut obstacles: Vec<Rect> = outside_nodes.iter().flatten().filter_map(Figure::text_box).collect();
+    // The links of a mesh cross at any size.
+    if layout.plan.flow != Flow::Mesh {
+        count += count_pairs(&lines, |a, b| cross(a, b));
+        obstacles.extend(stage.shown_nodes().map(|node| layout.plan.seats[node].body.grown(-3.0)));
+    }
+
+    count += overlay.arrow_lines.iter().filter(|line| stroke_length(line) < ARROW_LENGTH_MIN).count();
+    for line in &lines {
+        let points = points_on(line);
+        count += obstacles.iter().filter(|obstacle| points.iter().any(|&point| obstacle.contains(point))).count();
+    }
+    count
+}
+
+fn count_pairs<T>(items: &[T], is_counted: impl Fn(&T, &T) -> bool) -> usize {
+    let with_earlier = |(index, item): (usize, &T)| items[..index].iter().filter(|other| is_counted(item, other)).count();
+    items.iter().enumerate().map(with_earlier).sum()
+}
+
+fn cross(a: &[Point], b: &[Point]) -> bool {
+    a.array_windows().any(|&first| b.array_windows().any(|&second| segments_cross(first, second)))
+}

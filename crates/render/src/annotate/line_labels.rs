@@ -1,0 +1,138 @@
+//! Places labels on or beside the arrows and links of a still.
+
+use view::Stage;
+use view::geometry::{Point, Size};
+use view::shapes::{self, Anchor};
+
+use super::free_space::points_on;
+use crate::draw;
+use crate::layout::annotations::StepArrow;
+use crate::layout::{Layout, groups};
+use crate::shapes::bounds::bounding_box;
+use crate::shapes::color::Color;
+use crate::shapes::direction::Direction;
+use crate::shapes::figure::{Drawing, Figure, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
+
+const FONT: Font = Font::SMALL_BOLD;
+const LINE_HEIGHT: f64 = StepArrow::LINE_HEIGHT;
+const PADDING: Size = Size::new(5.0, 1.5);
+/// The places along a line that a label may take, best first, and its distances from the line.
+const SHARES: [f64; 9] = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.1, 0.9];
+const GAPS: [f64; 5] = [3.0, 12.0, 22.0, 34.0, 50.0];
+/// From this distance on, a leader joins a label to its line.
+const LEADER_GAP_MIN: f64 = 7.0;
+/// A label is ambiguous unless the next arrow is this much farther away than its own.
+const AMBIGUITY_MARGIN: f64 = 5.0;
+/// The cost of an ambiguous label, in units of distance.
+pub const MISLEADING_COST: f64 = 60.0;
+/// The cost of a label that covers a link without an arrow, or the border of a partition.
+const LINE_COST: f64 = 15.0;
+
+/// A line and the rows of its label.
+pub struct LabeledLine {
+    pub points: Vec<Point>,
+    pub rows: Vec<(String, Color)>,
+}
+
+/// The room that is left for labels.
+pub struct LabelSpace {
+    bounds: Rect,
+    /// The boxes that a label must not cover.
+    pub taken: Vec<Rect>,
+    /// Points on the lines that a label should not cover.
+    pub avoided: Vec<Point>,
+}
+
+impl LabelSpace {
+    pub fn new(stage: &Stage, layout: &Layout) -> Self {
+        let mut taken: Vec<Rect> = draw::resting(stage, layout).iter().filter_map(Figure::text_box).collect();
+        for node in stage.shown_nodes() {
+            let seat = &layout.plan.seats[node];
+            taken.extend(draw::node(stage, layout, node).chunks(1).filter_map(bounding_box));
+            taken.extend(seat.shelf.map(|shelf| shelf.cells));
+            taken.extend(seat.frame());
+        }
+        taken.extend(layout.gates.iter().map(|gate| gate.switch));
+        taken.extend(layout.plan.board.iter().flatten());
+        taken.extend(layout.headings.iter().map(|heading| heading.rect));
+        taken.extend(stage.links.iter().filter_map(|link| draw::cut_box(stage, link)));
+        if let Some(scene) = &stage.scene {
+            taken.extend(groups::place(&layout.plan, scene).iter().map(|group| group.label));
+            taken.extend(draw::label_boxes(stage, scene, layout, stage.time_us as f64));
+        }
+
+        let borders = layout.plan.regions.iter().flat_map(|regions| &regions.borders);
+        Self { bounds: layout.plan.bounds, taken, avoided: borders.flat_map(|border| points_on(border)).collect() }
+    }
+
+    /// The best free place for a line's label, and its cost. `arrows` are the lines that it could be taken for.
+    pub fn place(&self, own: &LabeledLine, arrows: &[&LabeledLine]) -> Option<(Rect, f64)> {
+        let width = own.rows.iter().map(|(text, _)| FONT.width(text)).reduce(f64::max)? + 2.0 * PADDING.width;
+        let height = own.rows.len() as f64 * LINE_HEIGHT + 2.0 * PADDING.height;
+
+        let mut best: Option<(Rect, f64)> = None;
+        for (rank, share) in SHARES.into_iter().enumerate() {
+            let point = shapes::along(&own.points, share);
+            let direction = Direction::between(shapes::along(&own.points, share - 0.1), shapes::along(&own.points, share + 0.1));
+            let reach = (width * direction.0.y.abs() + height * direction.0.x.abs()) / 2.0;
+            let beside = GAPS.into_iter().flat_map(|gap| [reach + gap, -reach - gap]);
+            for offset in std::iter::once(0.0).chain(beside) {
+                let rect = Rect::around(direction.step(point, 0.0, offset), width, height).within(&self.bounds);
+                let Some(cost) = self.cost(rect, own, arrows).map(|cost| cost + 2.0 * rank as f64) else { continue };
+                if best.is_none_or(|(_, least)| cost < least) {
+                    best = Some((rect, cost));
+                }
+            }
+        }
+        best
+    }
+
+    /// The cost of a place, or `None` if it is not free.
+    fn cost(&self, rect: Rect, own: &LabeledLine, arrows: &[&LabeledLine]) -> Option<f64> {
+        let covered = own.points.iter().filter(|&&point| rect.contains(point)).count();
+        if !rect.grown(2.5).is_clear_of(&self.taken) || 2 * covered > own.points.len() {
+            return None;
+        }
+        let [start, end] = leader(rect, &own.points);
+        let gap = start.distance(end);
+        if gap >= LEADER_GAP_MIN && self.taken.iter().any(|other| other.contains(start.midpoint(end))) {
+            return None;
+        }
+
+        let mut cost = 1.5 * gap;
+        for other in arrows.iter().filter(|other| !std::ptr::eq(**other, own)) {
+            // An arrow with the same label only has to stay visible.
+            let distance_min = if other.rows == own.rows { 1.0 } else { gap + AMBIGUITY_MARGIN };
+            if other.points.iter().any(|&point| rect.distance(point) < distance_min) {
+                cost += MISLEADING_COST;
+            }
+        }
+        if self.avoided.iter().any(|&point| rect.contains(point)) {
+            cost += LINE_COST;
+        }
+        Some(cost)
+    }
+
+    /// Draws a line's label, and marks its place as taken.
+    pub fn draw(&mut self, out: &mut Drawing, own: &LabeledLine, rect: Rect, ground: Color) {
+        let line @ [start, end] = leader(rect, &own.points);
+        if start.distance(end) >= LEADER_GAP_MIN {
+            out.line(&line, stroke(Color::Mute, 0.8));
+        }
+        out.rect(rect, 5.0, fill(ground).stroke(Color::Line, 1.0));
+        for (row, (text, ink)) in own.rows.iter().enumerate() {
+            let center = Point::new(rect.center().x, rect.y + PADDING.height + (row as f64 + 0.5) * LINE_HEIGHT);
+            out.scope(row).text(center, text, FONT, Anchor::Middle, *ink);
+        }
+        self.taken.push(rect);
+    }
+}
+
+/// The shortest line from a line to its label.
+fn leader(label: Rect, points: &[Point]) -> [Point; 2] {
+    let nearest = points.iter().copied().min_by(|a, b| label.distance(*a).total_cmp(&label.distance(*b)));
+    let start = nearest.unwrap_or(label.center());
+    [start, label.nearest(start)]
+}

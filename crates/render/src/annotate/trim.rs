@@ -1,0 +1,108 @@
+//! Removes what a still has no use for: traffic, and the room that a running lab keeps for later.
+
+use view::scene::{Arrangement, BoardPart, Cell, CellState, Content, Graph, Lesson, Scene, Tile};
+use view::{Condition, Stage};
+
+use crate::layout::annotations::{Annotations, StepArrow};
+
+pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
+    let Some(still) = &annotations.still else { return };
+    remove_traffic(stage, &still.arrows);
+    let Some(scene) = &mut stage.scene else { return };
+
+    scene.moves.clear();
+    scene.callout = None;
+    for card in &mut scene.cards {
+        card.outcomes.take_if(|outcomes| outcomes.is_empty());
+    }
+    for part in &mut scene.board {
+        remove_spare_rows(&mut part.content);
+    }
+    for &index in still.blank_parts.iter().rev() {
+        remove_part(scene, index);
+    }
+
+    // The only node of a lab on one machine is there to be selected. A still needs it only for a fault or an annotation.
+    let has_own_board = !scene.board.is_empty() && scene.board.iter().all(|part| part.owner.is_none());
+    if let [only] = &mut stage.nodes[..]
+        && has_own_board
+        && annotations.description.is_empty()
+        && only.condition == Condition::Up
+    {
+        only.is_hidden = true;
+    }
+}
+
+/// The indices of the charts and tables that have no data. In a node's own part, an empty row says something about that node.
+#[must_use]
+pub fn blank_parts(stage: &Stage) -> Vec<usize> {
+    let board = stage.scene.as_ref().map_or(&[][..], |scene| &scene.board);
+    let blank: Vec<usize> = (0..board.len()).filter(|&index| is_blank(&board[index])).collect();
+    let is_whole_picture = stage.nodes.len() == 1 && blank.len() == board.len();
+    if is_whole_picture { Vec::new() } else { blank }
+}
+
+fn is_blank(part: &BoardPart) -> bool {
+    let is_placeholder = |cell: &Cell| cell.state == CellState::Hollow && cell.text.is_empty();
+    part.owner.is_none()
+        && match &part.content {
+            Content::Strips(strips) => strips.rows.iter().all(|row| row.note.is_none() && row.cells.iter().all(is_placeholder)),
+            Content::Lanes(lanes) => lanes.lanes.iter().all(|lane| lane.spans.is_empty()),
+            Content::Ranges(ranges) => ranges.rows.iter().all(|row| row.bars.is_empty() && row.keys.is_empty()),
+            Content::Histogram(columns) => columns.iter().all(|column| column.count == 0),
+            Content::Graph(graph) => graph.tiles.iter().all(is_spare_tile),
+            Content::Listing(_) | Content::Curve(_) | Content::Ruler(_) => false,
+        }
+}
+
+fn remove_part(scene: &mut Scene, index: usize) {
+    scene.board.remove(index);
+    scene.lesson = match scene.lesson {
+        Some(Lesson::Part(part)) if part == index => None,
+        Some(Lesson::Part(part)) if part > index => Some(Lesson::Part(part - 1)),
+        lesson => lesson,
+    };
+}
+
+fn remove_spare_rows(content: &mut Content) {
+    match content {
+        Content::Lanes(lanes) => lanes.lanes.retain(|lane| !lane.label.is_empty() || !lane.spans.is_empty()),
+        Content::Strips(strips) => strips.rows.retain(|row| !row.label.is_empty() || !row.cells.is_empty() || row.capacity.is_some()),
+        Content::Ranges(ranges) => ranges.rows.retain(|row| !row.label.is_empty() || !row.bars.is_empty() || !row.keys.is_empty()),
+        Content::Graph(graph) => close_up_rows(graph),
+        Content::Listing(_) | Content::Histogram(_) | Content::Curve(_) | Content::Ruler(_) => {}
+    }
+}
+
+fn is_spare_tile(tile: &Tile) -> bool {
+    tile.state == CellState::Hollow && tile.title.is_empty() && tile.text.is_empty() && tile.press.is_none()
+}
+
+/// Removes the rows of a grid that are above or below all of its tiles.
+fn close_up_rows(graph: &mut Graph) {
+    let used = || graph.tiles.iter().filter(|tile| !is_spare_tile(tile)).map(|tile| tile.at.1);
+    let (Some(first), Some(last)) = (used().min(), used().max()) else { return };
+    let Arrangement::Grid { rows, .. } = &mut graph.arrangement else { return };
+
+    *rows = last - first + 1;
+    for tile in &mut graph.tiles {
+        tile.at.1 = tile.at.1.clamp(first, last) - first;
+    }
+}
+
+/// Keeps only the messages that a story holds back, unless an arrow shows their link.
+fn remove_traffic(stage: &mut Stage, arrows: &[StepArrow]) {
+    stage.losses.clear();
+    stage.messages.retain_mut(|message| {
+        let is_held = message.held_at_ppm.is_some() || stage.by_hand.is_some();
+        let (from, to) = (&stage.nodes[message.from].id, &stage.nodes[message.to].id);
+        let has_arrow = arrows.iter().any(|arrow| arrow.from == *from && arrow.to == *to);
+        let Some(label) = &mut message.label else { return false };
+
+        // The board is about to lose rows and parts.
+        for slot in [&mut label.leaves, &mut label.lands] {
+            slot.take_if(|slot| matches!(slot, view::scene::Slot::Board(_)));
+        }
+        is_held && !has_arrow && !label.is_routine
+    });
+}
