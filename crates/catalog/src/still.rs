@@ -199,7 +199,7 @@ impl Still {
         if view != Picture::Network || self.base_step.is_none() {
             return (width, height);
         }
-        let size = roomy_size(std::slice::from_ref(session), view, view::geometry::Size::new(width, height));
+        let (size, _) = roomy_size(std::slice::from_ref(session), view, view::geometry::Size::new(width, height));
         (size.width, size.height)
     }
 

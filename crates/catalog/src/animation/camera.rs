@@ -14,8 +14,7 @@ use view::lens::ring;
 use view::scene::Headline;
 use view::{Picture, Stage};
 
-/// A row or a chart is worth more than a tidy line.
-const CONTENT_WEIGHT: usize = 2;
+use super::sizing::Clarity;
 
 /// Draws one view at one size. It keeps its layouts from frame to frame.
 pub struct Camera {
@@ -59,10 +58,10 @@ impl Camera {
         }
     }
 
-    /// Rates how well a session's present moment reads: its content, clear arrows and near notes, less its clutter. A diagram has room for everything.
-    pub fn clarity(&mut self, session: &Session) -> isize {
+    /// Rates how well a session's present moment reads. A diagram has room for everything.
+    pub fn clarity(&mut self, session: &Session) -> Clarity {
         if !matches!(self.view, Picture::Network | Picture::Ring) {
-            return 0;
+            return Clarity::default();
         }
         let mut stage = session.revealed_stage();
         let (layout, _) = self.arrange(session, &mut stage);
@@ -70,7 +69,7 @@ impl Camera {
         let overlay = marks.on_stage(&stage, &layout, Overflow::Below);
 
         let content = stage.scene.as_ref().map_or(0, |scene| layout.content_count(scene));
-        (CONTENT_WEIGHT * content + overlay.clear_count).cast_signed() - clutter::count(&stage, &layout, &overlay).cast_signed()
+        Clarity { content: content + overlay.clear_count, flaws: clutter::count(&stage, &layout, &overlay) }
     }
 
     /// Draws a session's present moment, for which `stage` was made. Given the viewing time, nodes glide to their new places.

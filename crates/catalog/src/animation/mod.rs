@@ -18,15 +18,16 @@ mod metadata;
 mod panels;
 mod recording;
 pub mod sequence;
+mod sizing;
 mod storyboard;
 mod traffic;
 
 use std::ops::RangeInclusive;
 
 use lab::InputError;
-pub(crate) use recording::roomy_size;
 use render::output::animation::Document;
 pub use render::output::animation::FRAME_MS;
+pub(crate) use sizing::roomy_size;
 use view::{Picture, Theme};
 
 pub use metadata::{FORMAT_VERSION, is_svg, source_of};

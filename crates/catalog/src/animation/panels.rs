@@ -8,7 +8,8 @@ use view::geometry::Size;
 use view::{Picture, Theme};
 
 use super::camera::Camera;
-use super::recording::{clarity, describe_nodes, roomy_size, stage_size};
+use super::recording::describe_nodes;
+use super::sizing::{roomy_size, stage_size};
 use super::{PHONE_TEXT_MIN, check_width};
 use crate::still::{Still, refuse_clipped};
 
@@ -48,14 +49,14 @@ impl StillSheet {
 
         let size_in =
             |columns| roomy_size(&sessions, view, stage_size(&sessions, view, Panels::stage_width(width, columns)));
-        let stacked = size_in(1);
-        let rating = |size| clarity(&sessions, view, size);
+        let (stacked, best) = size_in(1);
 
         // Four panels make two rows of two, rather than three and one.
         let fits = |&columns: &usize| width / columns as f64 >= PANEL_WIDTH_MIN && (stills.len(), columns) != (4, 3);
         for columns in (2..=stills.len()).rev().filter(fits) {
-            let size = size_in(columns);
-            if rating(size) < rating(stacked) {
+            let (size, clarity) = size_in(columns);
+            // A comparison side by side is worth a flaw in each panel.
+            if clarity.content < best.content || clarity.flaws > best.flaws + stills.len() {
                 continue;
             }
             let sheet = Self::in_columns(stills, &sessions, view, size, width, columns);

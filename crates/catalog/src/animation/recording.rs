@@ -1,7 +1,5 @@
 //! Plays a storyboard, and records its frames.
 
-use std::borrow::Borrow;
-
 use lab::InputError;
 use render::Rect;
 use render::output::animation::{FRAME_MS, Frame, PictureArea, Recorder};
@@ -11,18 +9,12 @@ use view::{Picture, Stage};
 
 use super::camera::Camera;
 use super::captions::{Caption, Captions};
+use super::sizing::{roomy_size, stage_size};
 use super::storyboard::{Shot, Storyboard};
 use super::traffic::Traffic;
 use super::{BYTES_MAX, too_large};
 use crate::still::{Still, refuse_clipped};
 
-/// The least height of the layout, as a share of its width and in pixels. Empty space is cropped afterwards.
-const ASPECT_RATIO: f64 = 0.52;
-pub const HEIGHT_MIN: f64 = 340.0;
-/// A ring is as large as its height allows, so it gets more.
-const RING_HEIGHT_MIN: f64 = 420.0;
-/// The factors by which a stage may grow for the parts of its still that are not essential.
-const ROOMY_GROWTHS: [f64; 3] = [1.25, 1.55, 1.9];
 /// The space above and below the picture's content, in pixels.
 const MARGIN: f64 = 12.0;
 /// No track takes fewer bytes, so this many cannot fit into a file.
@@ -70,7 +62,7 @@ impl Recording {
             None => {
                 // A step that cannot be played fails below.
                 let ends = storyboard.shots.iter().filter_map(|shot| shot.end.play().ok());
-                let Size { width, height } =
+                let (Size { width, height }, _) =
                     roomy_size(std::slice::from_ref(&session), view, stage_size(ends, view, width));
                 Size::new(storyboard.still.fitting(&session, view, (width, height)).0, height)
             }
@@ -178,37 +170,6 @@ impl Take {
         let is_busy = self.picture.track_count() > expected_tracks;
         is_busy && !index.is_multiple_of(REFRESH_FRAMES) && !self.camera.is_gliding()
     }
-}
-
-/// The size of a stage that has room for the present moment of each session.
-pub fn stage_size(sessions: impl IntoIterator<Item = impl Borrow<Session>>, view: Picture, width: f64) -> Size {
-    let height_min = if view == Picture::Ring { RING_HEIGHT_MIN } else { HEIGHT_MIN };
-    let least = Size::new(width, (width * ASPECT_RATIO).round().max(height_min));
-    let mut camera = Camera::new(view, least);
-    let mut height = least.height;
-    for session in sessions {
-        height = height.max(camera.height(session.borrow()).round());
-    }
-    Size::new(width, height)
-}
-
-/// Makes a stage taller, if the sessions then show more or have less clutter.
-pub fn roomy_size(sessions: &[Session], view: Picture, least: Size) -> Size {
-    let mut best = (least, clarity(sessions, view, least));
-    for (cost, growth) in (0..).zip(ROOMY_GROWTHS) {
-        let size = Size::new(least.width, (least.height * growth).round());
-        // Height has a price, so a single flaw is worth only the first growth.
-        let rating = clarity(sessions, view, size) - cost;
-        if rating > best.1 {
-            best = (size, rating);
-        }
-    }
-    best.0
-}
-
-/// Rates how well the sessions read on a stage of this size.
-pub fn clarity(sessions: &[Session], view: Picture, size: Size) -> isize {
-    sessions.iter().map(|session| Camera::new(view, size).clarity(session)).sum()
 }
 
 fn caption(storyboard: &Storyboard, step: &Still, session: &Session, stage: &Stage) -> Caption {

@@ -10,7 +10,8 @@ use view::geometry::Size;
 use view::lens::sequence::{Content, Row};
 
 use super::captions::{Caption, Captions};
-use super::recording::{HEIGHT_MIN, Recording};
+use super::recording::Recording;
+use super::sizing::HEIGHT_MIN;
 use super::storyboard::Storyboard;
 
 /// The times that the rows take, in ms.

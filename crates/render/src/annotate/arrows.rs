@@ -20,9 +20,8 @@ const HEAD_LENGTH: f64 = 9.0;
 const LANE_OFFSET: f64 = 6.0;
 /// The distance between the points of an arrow.
 const PITCH: f64 = 4.0;
-/// The share of its way that a message covers if it is in flight, and if it is lost on an intact link.
-const IN_FLIGHT_SHARE: f64 = 0.88;
-const LOST_SHARE: f64 = 0.8;
+/// The number of points by which an arrow ends before its receiver, if it is in flight or lost on an intact link.
+const SHORTFALL: usize = 5;
 /// The most that a label may cost if a neighbor has the same one.
 const REPEAT_COST_MAX: f64 = 25.0;
 
@@ -39,7 +38,8 @@ pub fn draw(still: &StillMarks, stage: &Stage, layout: &Layout) -> Overlay {
     if layout.custom.is_some() || layout.diagram.is_some() || layout.scale < 1.0 {
         return Overlay::default();
     }
-    let mut routed: Vec<Routed<'_>> = still.arrows.iter().filter_map(|arrow| route(arrow, &still.arrows, stage, layout)).collect();
+    let mut routed: Vec<Routed<'_>> =
+        still.arrows.iter().filter_map(|arrow| route(arrow, &still.arrows, stage, layout)).collect();
     let mut overlay = draw_routed(&routed, &still.link_faults, stage, layout);
     if overlay.clear_count < routed.len() {
         // An earlier label may have taken the only good place of a later one.
@@ -70,7 +70,8 @@ fn draw_routed(routed: &[Routed<'_>], faults: &[LinkFault], stage: &Stage, layou
     }
 
     let mut out = Drawing::default();
-    let faulty: Vec<LabeledLine> = faults.iter().filter_map(|fault| draw_link_fault(&mut out, fault, stage, layout)).collect();
+    let faulty: Vec<LabeledLine> =
+        faults.iter().filter_map(|fault| draw_link_fault(&mut out, fault, stage, layout)).collect();
     for arrow in routed {
         draw_arrow(&mut out.scope((&arrow.arrow.from, &arrow.arrow.to)), arrow);
     }
@@ -109,7 +110,13 @@ fn draw_link_fault(out: &mut Drawing, fault: &LinkFault, stage: &Stage, layout: 
 }
 
 /// Returns the number of arrows that cross no card, and have a clear label or need none.
-fn draw_labels(out: &mut Drawing, routed: &[Routed<'_>], space: &mut LabelSpace, stage: &Stage, layout: &Layout) -> usize {
+fn draw_labels(
+    out: &mut Drawing,
+    routed: &[Routed<'_>],
+    space: &mut LabelSpace,
+    stage: &Stage,
+    layout: &Layout,
+) -> usize {
     let lines: Vec<&LabeledLine> = routed.iter().map(|it| &it.line).collect();
     let mut labeled: Vec<&StepArrow> = Vec::new();
     let mut clear_count = 0;
@@ -166,13 +173,12 @@ fn route<'a>(arrow: &'a StepArrow, all: &[StepArrow], stage: &Stage, layout: &La
     let border = layout.plan.regions.as_ref().and_then(|regions| regions.crossing(stage, ends));
     let length = match (arrow.fate, border) {
         (Fate::Delivered, _) => points.len(),
-        (Fate::InFlight, _) => (points.len() as f64 * IN_FLIGHT_SHARE) as usize,
         (Fate::Lost, Some(share)) => {
             let border = shapes::point_on_link(stage, ends, share);
             (0..points.len()).min_by_key(|&index| points[index].distance(border) as u32)? + 1
         }
         (Fate::Lost, None) if stage.nodes[to].condition == Condition::Crashed => points.len().saturating_sub(2),
-        (Fate::Lost, None) => (points.len() as f64 * LOST_SHARE) as usize,
+        (Fate::Lost, None) | (Fate::InFlight, _) => points.len() - SHORTFALL.min(points.len() / 5),
     };
     points.truncate(length.max(3));
     let rows = arrow.labels.iter().map(|(text, fate)| (text.clone(), ink(*fate))).collect();
@@ -220,4 +226,3 @@ fn draw_arrow(out: &mut Drawing, Routed { arrow, line, .. }: &Routed<'_>) {
         out.polygons(&[vec![tip, corner(4.5), corner(-4.5)]], fill(color));
     }
 }
-

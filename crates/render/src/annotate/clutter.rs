@@ -45,7 +45,8 @@ pub fn count(stage: &Stage, layout: &Layout, overlay: &Overlay) -> usize {
 }
 
 fn count_pairs<T>(items: &[T], is_counted: impl Fn(&T, &T) -> bool) -> usize {
-    let with_earlier = |(index, item): (usize, &T)| items[..index].iter().filter(|other| is_counted(item, other)).count();
+    let with_earlier =
+        |(index, item): (usize, &T)| items[..index].iter().filter(|other| is_counted(item, other)).count();
     items.iter().enumerate().map(with_earlier).sum()
 }
 

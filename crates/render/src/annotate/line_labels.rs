@@ -75,7 +75,8 @@ impl LabelSpace {
         let mut best: Option<(Rect, f64)> = None;
         for (rank, share) in SHARES.into_iter().enumerate() {
             let point = shapes::along(&own.points, share);
-            let direction = Direction::between(shapes::along(&own.points, share - 0.1), shapes::along(&own.points, share + 0.1));
+            let direction =
+                Direction::between(shapes::along(&own.points, share - 0.1), shapes::along(&own.points, share + 0.1));
             let reach = (width * direction.0.y.abs() + height * direction.0.x.abs()) / 2.0;
             let beside = GAPS.into_iter().flat_map(|gap| [reach + gap, -reach - gap]);
             for offset in std::iter::once(0.0).chain(beside) {
@@ -103,8 +104,8 @@ impl LabelSpace {
 
         let mut cost = 1.5 * gap;
         for other in arrows.iter().filter(|other| !std::ptr::eq(**other, own)) {
-            // An arrow with the same label only has to stay visible.
-            let distance_min = if other.rows == own.rows { 1.0 } else { gap + AMBIGUITY_MARGIN };
+            // An arrow with the same label only must not be nearer.
+            let distance_min = if other.rows == own.rows { gap.max(1.0) } else { gap + AMBIGUITY_MARGIN };
             if other.points.iter().any(|&point| rect.distance(point) < distance_min) {
                 cost += MISLEADING_COST;
             }

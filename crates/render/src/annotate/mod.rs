@@ -24,7 +24,8 @@ use crate::shapes::figure::{Drawing, Figure, fill};
 use crate::shapes::rect::Rect;
 
 /// Whatever mentions this constant contains the module's code.
-pub const ANNOTATOR: Annotator = Annotator { trim_still: trim::trim_still, on_stage: stage::draw, on_diagram: diagram::draw };
+pub const ANNOTATOR: Annotator =
+    Annotator { trim_still: trim::trim_still, on_stage: stage::draw, on_diagram: diagram::draw };
 
 /// Starts the layer that dims everything within `bounds`.
 fn veil(bounds: Rect) -> Drawing {

@@ -46,7 +46,9 @@ fn is_blank(part: &BoardPart) -> bool {
     let is_placeholder = |cell: &Cell| cell.state == CellState::Hollow && cell.text.is_empty();
     part.owner.is_none()
         && match &part.content {
-            Content::Strips(strips) => strips.rows.iter().all(|row| row.note.is_none() && row.cells.iter().all(is_placeholder)),
+            Content::Strips(strips) => {
+                strips.rows.iter().all(|row| row.note.is_none() && row.cells.iter().all(is_placeholder))
+            }
             Content::Lanes(lanes) => lanes.lanes.iter().all(|lane| lane.spans.is_empty()),
             Content::Ranges(ranges) => ranges.rows.iter().all(|row| row.bars.is_empty() && row.keys.is_empty()),
             Content::Histogram(columns) => columns.iter().all(|column| column.count == 0),
@@ -67,9 +69,13 @@ fn remove_part(scene: &mut Scene, index: usize) {
 fn remove_spare_rows(content: &mut Content) {
     match content {
         Content::Lanes(lanes) => lanes.lanes.retain(|lane| !lane.label.is_empty() || !lane.spans.is_empty()),
-        Content::Strips(strips) => strips.rows.retain(|row| !row.label.is_empty() || !row.cells.is_empty() || row.capacity.is_some()),
-        Content::Ranges(ranges) => ranges.rows.retain(|row| !row.label.is_empty() || !row.bars.is_empty() || !row.keys.is_empty()),
-        Content::Graph(graph) => close_up_rows(graph),
+        Content::Strips(strips) => {
+            strips.rows.retain(|row| !row.label.is_empty() || !row.cells.is_empty() || row.capacity.is_some())
+        }
+        Content::Ranges(ranges) => {
+            ranges.rows.retain(|row| !row.label.is_empty() || !row.bars.is_empty() || !row.keys.is_empty())
+        }
+        Content::Graph(graph) => shrink_grid(graph),
         Content::Listing(_) | Content::Histogram(_) | Content::Curve(_) | Content::Ruler(_) => {}
     }
 }
@@ -79,7 +85,7 @@ fn is_spare_tile(tile: &Tile) -> bool {
 }
 
 /// Removes the rows of a grid that are above or below all of its tiles.
-fn close_up_rows(graph: &mut Graph) {
+fn shrink_grid(graph: &mut Graph) {
     let used = || graph.tiles.iter().filter(|tile| !is_spare_tile(tile)).map(|tile| tile.at.1);
     let (Some(first), Some(last)) = (used().min(), used().max()) else { return };
     let Arrangement::Grid { rows, .. } = &mut graph.arrangement else { return };

@@ -43,7 +43,12 @@ impl Arranger {
             layout
         } else if stage.by_hand.is_some() {
             // The reader chooses each step by the values on the cards, so those matter more than large text.
-            return self.flow.arrange(stage, self.held, self.still.as_ref(), Viewport { scale_wanted: viewport.scale_min, ..viewport });
+            return self.flow.arrange(
+                stage,
+                self.held,
+                self.still.as_ref(),
+                Viewport { scale_wanted: viewport.scale_min, ..viewport },
+            );
         } else {
             return self.flow.arrange(stage, self.held, self.still.as_ref(), viewport);
         };

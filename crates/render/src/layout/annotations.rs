@@ -7,8 +7,8 @@ use std::fmt;
 use view::lens::sequence::Fate;
 use view::lens::space_time::SpaceTime;
 
-use view::{Link, Stage};
 use view::geometry::Point;
+use view::{Link, Stage};
 
 use super::Layout;
 use crate::shapes::figure::Figure;

@@ -12,11 +12,11 @@ use super::annotations::StillMarks;
 use super::nudge::{self, Wish, footprint};
 use super::plan::Plan;
 use super::regions::gather::SplitSpec;
-use super::regions::{self, Regions, headings};
-use super::spacing::Spacing;
+use super::regions::{Regions, headings};
 use super::search::{self, ScaledPlan};
+use super::spacing::Spacing;
 use super::spec::Spec;
-use super::{Layout, Spread, Viewport, peers, placed};
+use super::{Layout, Spread, Viewport, compaction, peers, placed};
 
 /// Lays out scenes by their flow, reusing its last result as far as it can.
 #[derive(Default)]
@@ -48,7 +48,13 @@ impl FlowArranger {
     /// Lays out a stage that has the run's positions, or returns `None` if it has no scene.
     ///
     /// It moves the nodes to their stage points, and sets their outlines and the stage's placement.
-    pub fn arrange(&mut self, stage: &mut Stage, held: Option<usize>, still: Option<&StillMarks>, viewport: Viewport) -> Option<Rc<Layout>> {
+    pub fn arrange(
+        &mut self,
+        stage: &mut Stage,
+        held: Option<usize>,
+        still: Option<&StillMarks>,
+        viewport: Viewport,
+    ) -> Option<Rc<Layout>> {
         let scene = stage.scene.as_ref()?;
         let spec = match still {
             Some(still) => Spec::of_still(stage, scene, still, viewport.width),
@@ -107,7 +113,11 @@ impl Plans {
     fn lay_out(&mut self, input: &Input) -> Layout {
         let mut layout = input.layout(&self.spec, &self.unpartitioned, None);
         let sides = &input.sides;
+        let is_roomy_still = self.spec.spacing == Spacing::ROOMY && layout.plan.flow != Flow::Mesh;
         if sides.count() == 0 {
+            if is_roomy_still && !self.spec.is_one_machine() {
+                compaction::compact(&mut layout.plan, &self.spec, false);
+            }
             return layout;
         }
 
@@ -130,7 +140,6 @@ impl Plans {
         // The notes of peers would reach across the border, unless there are only two.
         let may_stay = !layout.plan.has_roles || layout.plan.seats.len() == 2;
         // Nobody sees the nodes of a still move, and each side looks best in a box of its own.
-        let is_roomy_still = self.spec.spacing == Spacing::ROOMY && layout.plan.flow != Flow::Mesh;
         let headings_fit = layout.headings.len() == input.summaries.len();
         if layout.plan.regions.is_some() && may_stay && headings_fit && !is_roomy_still {
             return layout;
@@ -144,7 +153,7 @@ impl Plans {
         });
         let mut layout = input.layout(&self.spec, gathered, None);
         if is_roomy_still {
-            regions::shrink_to_nodes(&mut layout.plan, !input.summaries.is_empty());
+            compaction::compact(&mut layout.plan, &self.spec, !input.summaries.is_empty());
         }
         input.add_headings(&mut layout);
         layout

@@ -58,8 +58,7 @@ pub fn missing_label(node: &NodeSpec, seat: &Seat) -> Option<Missing> {
 /// Lists the essential parts that a plan lacks.
 pub fn missing(spec: &Spec, plan: &Plan) -> Vec<Missing> {
     let mut missing = Vec::new();
-    let nodes: &[NodeSpec] = if spec.is_one_machine() { &[] } else { &spec.nodes };
-    for node in nodes {
+    for node in spec.seated_nodes().filter(|_| !spec.is_one_machine()) {
         let seat = &plan.seats[node.node];
         let is_unnamed_client = plan.has_roles && !node.has_role && seat.detail == Detail::Round;
         missing.extend(if is_unnamed_client { Some(Missing::Name(node.node)) } else { missing_label(node, seat) });

@@ -12,7 +12,7 @@
 //! 3. `nudge` moves dragged nodes to free places, and `routes` bends the links around them. That gives a [`Layout`].
 //! 4. `regions` divides the stage for a partition. If nodes have to move for it, steps 2 and 3 run again.
 //!
-//! Before these steps, `reveal` removes what an explainer hides. An author's `annotations` change none of them. After them, `glide` animates between layouts, and `groups`,
+//! A still has its own `spacing`, and ends with a `compaction`. Before these steps, `reveal` removes what an explainer hides. An author's `annotations` change none of them. After them, `glide` animates between layouts, and `groups`,
 //! `waiting`, `shelf_window` and `gesture_hint` place what changes during a run. `custom` and `diagram` hold the layouts that
 //! [`diagrams`](crate::diagrams) computes, and `time_axis` lays out the timeline.
 
@@ -20,6 +20,7 @@ pub mod annotations;
 pub(crate) mod arranger;
 pub(crate) mod board;
 pub(crate) mod board_items;
+mod compaction;
 pub(crate) mod custom;
 pub(crate) mod detail;
 pub(crate) mod diagram;

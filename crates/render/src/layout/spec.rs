@@ -73,7 +73,7 @@ pub struct NodeSpec {
     pub lesson_row: Option<usize>,
     /// The place that an author has given it.
     pub place: Option<Place>,
-    /// Whether it is left out of a picture with such places, or of a still of one machine. In any other, a hidden node keeps its room.
+    /// Whether it is left out of a picture with such places, or of a still with tiers. In any other, a hidden node keeps its room.
     pub is_hidden: bool,
 }
 
@@ -195,7 +195,7 @@ impl Spec {
         for (node, card) in spec.nodes.iter_mut().zip(&scene.cards) {
             let words = WordRoom::of(card, &scene.shelves);
             node.word_room = if spacing == Spacing::ROOMY { words.padded() } else { words.limited() };
-            node.is_hidden |= scene.cards.len() == 1 && stage.nodes[card.node].is_hidden;
+            node.is_hidden |= scene.flow != Flow::Mesh && stage.nodes[card.node].is_hidden;
         }
         spec
     }
@@ -236,6 +236,11 @@ impl Spec {
     /// Whether a part of the board has no owner.
     pub fn has_free_parts(&self) -> bool {
         self.board.iter().any(|part| part.owner.is_none())
+    }
+
+    /// The nodes that take room in their tiers.
+    pub fn seated_nodes(&self) -> impl Iterator<Item = &NodeSpec> {
+        self.nodes.iter().filter(|node| !node.is_hidden || self.still_arrows.is_none() || self.has_places())
     }
 
     /// The nodes that have a log.

@@ -100,7 +100,7 @@ pub struct Tiers<'a> {
 impl Tiers<'_> {
     /// Returns the best arrangement, or `None` if there is not enough room for any.
     pub fn plan(&self) -> Option<Plan> {
-        let mut tiers: Vec<usize> = self.spec.nodes.iter().map(|node| node.tier).collect();
+        let mut tiers: Vec<usize> = self.spec.seated_nodes().map(|node| node.tier).collect();
         tiers.sort_unstable();
         tiers.dedup();
 
@@ -126,7 +126,8 @@ impl Tiers<'_> {
         };
 
         let entering = self.spec.arrows().iter().filter(|arrow| is_in_tier(arrow.ends.0) != is_in_tier(arrow.ends.1));
-        let label_depth = entering.map(|arrow| self.oriented(arrow.label.width, arrow.label.height).0).fold(0.0, f64::max);
+        let label_depth =
+            entering.map(|arrow| self.oriented(arrow.label.width, arrow.label.height).0).fold(0.0, f64::max);
         let wanted = gap.wanted.max(gap.least + label_depth + LABEL_ROOM * f64::from(label_depth > 0.0));
         Gap { wanted, most: gap.most.max(wanted + 1.0), ..gap }
     }
@@ -157,7 +158,7 @@ impl Tiers<'_> {
     }
 
     fn choices(&self, tier: usize) -> Vec<Choice> {
-        let nodes: Vec<&NodeSpec> = self.spec.nodes.iter().filter(|node| node.tier == tier).collect();
+        let nodes: Vec<&NodeSpec> = self.spec.seated_nodes().filter(|node| node.tier == tier).collect();
         let mut sizes = Vec::new();
         if nodes.iter().any(|node| node.queue) {
             sizes.extend(QueueSize::CHOICES.map(Shelves::Queues));
@@ -317,7 +318,8 @@ impl Tiers<'_> {
             let per_lane = tier.seats.len().div_ceil(tier.lanes);
             let count = per_lane as f64;
             let gap_max = if per_lane == 2 && self.flow == Flow::Down { 0.22 * breadth } else { 44.0 };
-            let neighbor_gap = ((breadth - count * tier.breadth) / (count + 0.5)).min(gap_max).max(self.spec.spacing.neighbors);
+            let neighbor_gap =
+                ((breadth - count * tier.breadth) / (count + 0.5)).min(gap_max).max(self.spec.spacing.neighbors);
             let first = side + (breadth - count * (tier.breadth + neighbor_gap) + neighbor_gap) / 2.0;
             for (index, (node, seat)) in tier.seats.iter().enumerate() {
                 let lane = (index / per_lane) as f64 * (tier.depth + LANE_GAP);

@@ -62,10 +62,6 @@ impl WordRoom {
         let cells = shelves.iter().flat_map(|shelf| &shelf.cells);
         let cell_pitch = cells.map(|cell| Font::SMALL_BOLD.width(&cell.text) + 1.0).fold(0.0, f64::max);
         let rounded = |width: f64| ((width - STEP_OFFSET) / STEP).ceil() * STEP + STEP_OFFSET;
-        Self {
-            full_width: rounded(full),
-            compact_width: rounded(compact),
-            cell_pitch: cell_pitch.ceil(),
-        }
+        Self { full_width: rounded(full), compact_width: rounded(compact), cell_pitch: cell_pitch.ceil() }
     }
 }

@@ -80,6 +80,12 @@ impl Rect {
         !others.iter().any(|other| other.intersects(self))
     }
 
+    /// Whether a segment crosses its outline.
+    pub(crate) fn is_crossed_by(&self, segment: [Point; 2]) -> bool {
+        let [a, b, c, d] = self.corners();
+        view::geometry::stroke_crosses(&[a, b, c, d, a], segment)
+    }
+
     /// Whether a point is inside or on the edge.
     #[must_use]
     pub fn contains(&self, point: Point) -> bool {

@@ -15,7 +15,9 @@ impl TextDirection {
     #[must_use]
     pub fn of(text: &str) -> Self {
         match text.chars().find(|&it| it.is_alphabetic() || matches!(it, LEFT_TO_RIGHT_MARK | RIGHT_TO_LEFT_MARK)) {
-            Some(RIGHT_TO_LEFT_MARK | '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}') => Self::RightToLeft,
+            Some(RIGHT_TO_LEFT_MARK | '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}') => {
+                Self::RightToLeft
+            }
             _ => Self::LeftToRight,
         }
     }

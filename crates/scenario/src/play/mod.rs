@@ -247,6 +247,7 @@ impl<'a> Player<'a> {
     fn play_statement(&mut self, line: &StoryLine, later: &[StoryLine]) -> Result<Option<Outcome>, Problem> {
         self.performer.next = self.next(later);
         self.performer.descriptions.clear();
+        self.performer.is_turned_down = false;
         self.picture.end_lookup(line, later);
         self.picture_check.follow(line, later, &self.picture, &self.performer.playhead.cast);
         self.picture.follow(&line.statement, &self.performer.playhead.cast);
@@ -335,6 +336,10 @@ impl<'a> Player<'a> {
             (None, _) => self.generated_caption(description.clone()),
         };
         draft.is_authors = !line.caption.is_empty() && draft.caption == line.caption;
+        if self.performer.is_turned_down && !draft.is_authors && action.parts().len() == 1 {
+            // The caption gives a reason, such as a pause, that may end during the step.
+            draft.described_us = Some(draft.start_us);
+        }
         self.drafts.push(draft);
 
         let mut outcome = self.failure(line).or_else(|| self.outcome(line, action, &description, &start));

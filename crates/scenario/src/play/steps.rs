@@ -33,7 +33,7 @@ pub struct Draft {
     pub described_us: Option<u64>,
     /// The length of its fault, if it has one, in µs.
     pub fault_us: Option<u64>,
-    start_us: u64,
+    pub start_us: u64,
     /// The last simulation step before it.
     pub base_step: u64,
     /// The number of commands before it.
@@ -180,7 +180,8 @@ fn displayed_caption(draft: &Draft, cast: &Cast) -> String {
     let caption = lab::input::text::for_display(&draft.caption);
     let rests = cast.members.iter().filter_map(|member| caption.strip_prefix(&member.name));
     let sentence = rests.filter(|rest| rest.contains(char::is_alphabetic)).min_by_key(|rest| rest.len());
-    let direction = if draft.is_authors { TextDirection::of(sentence.unwrap_or(&caption)) } else { TextDirection::LeftToRight };
+    let direction =
+        if draft.is_authors { TextDirection::of(sentence.unwrap_or(&caption)) } else { TextDirection::LeftToRight };
     direction.apply(caption)
 }
 

@@ -286,18 +286,26 @@ impl Lister<'_> {
         }
     }
 
-    /// Begins and ends the lines between neighbors whose link is cut. Returns whether any has changed.
+    /// Begins and ends the lines between neighbors whose link is cut. Returns whether a line shows the change.
+    ///
+    /// Sides whose lifelines alternate get no lines, because each side's own messages would cross them.
     fn update_cuts(&mut self, cut_links: &[(usize, usize)]) -> bool {
+        let is_cut = |a: usize, b: usize| cut_links.contains(&(a, b)) && cut_links.contains(&(b, a));
+        let has_line: Vec<bool> = self.nodes.array_windows().map(|&[a, b]| is_cut(a, b)).collect();
+        let blocks: Vec<&[usize]> = self.nodes.chunk_by(|&a, &b| !is_cut(a, b)).collect();
+        // Two lines may enclose one side in the middle of another.
+        let rejoins = |(index, block): (usize, &&[usize])| blocks[..index].iter().any(|it| !is_cut(it[0], block[0]));
+        let is_interleaved = blocks.len() > 3 && blocks.iter().enumerate().any(rejoins);
+
         let before = self.events.len();
-        for left in 0..self.nodes.len().saturating_sub(1) {
-            let (a, b) = (self.nodes[left], self.nodes[left + 1]);
-            if cut_links.contains(&(a, b)) && cut_links.contains(&(b, a)) {
+        for (left, has_line) in has_line.into_iter().enumerate() {
+            if has_line && !is_interleaved {
                 self.begin_span(SpanKey::Cut(left), left, SpanKind::Cut);
             } else {
                 self.end_span(SpanKey::Cut(left));
             }
         }
-        self.events.len() > before
+        self.events.len() > before && !is_interleaved
     }
 
     /// Names a command that leaves no other mark, unless the author's heading explains it.

@@ -195,8 +195,12 @@ impl Layout {
         let longest_word = text.split(' ').map(|word| LABEL_FONT.width(word)).fold(0.0, f64::max);
         let room = (length + 4.0).max(longest_word + 2.0 * padding.width + 0.1).min(self.size.width - 2.0 * MARGIN);
         let block = Block::new(&text, LABEL_FONT, room, padding);
-        // A steep arrow is near its label only where it starts.
-        let length = if slope == Slope::Steep { length.min(block.rect.width + 16.0) } else { length };
+        // A steep arrow is near its label only where it starts, and a lost one may end at the first cut.
+        let length = if slope == Slope::Steep || arrow.fate == Fate::Lost && !fits_first_gap {
+            length.min(block.rect.width + 16.0)
+        } else {
+            length
+        };
         let block = self.centered(block, from + length.copysign(to - from) / 2.0, self.bottom + GAP - 2.0);
         Place { y: block.rect.bottom() + 2.0, block, bottom: 0.0 }
     }

@@ -126,24 +126,6 @@ impl Regions {
     }
 }
 
-/// Takes the empty rows above and below all nodes out of the boxes. The boxes stay next to a board or a table.
-pub fn shrink_to_nodes(plan: &mut Plan, has_headings: bool) {
-    const MARGIN: f64 = 24.0;
-    let Some(nodes) = plan.seats.iter().map(footprint).reduce(|all, rect| all.union(&rect)) else { return };
-    let top = nodes.y - MARGIN - if has_headings { headings::ROOM_HEIGHT } else { 0.0 };
-    let is_lowest = plan.nodes_area.bottom() + MARGIN > plan.bounds.bottom();
-    let bottom = if is_lowest { nodes.bottom() + MARGIN } else { plan.bounds.bottom() };
-
-    let Some(regions) = &mut plan.regions else { return };
-    for (_, rect) in &mut regions.boxes {
-        let y = rect.y.max(top);
-        *rect = Rect { y, height: rect.bottom().min(bottom) - y, ..*rect };
-    }
-    for end in regions.borders.iter_mut().flatten() {
-        end.y = end.y.clamp(top, bottom);
-    }
-}
-
 /// The first of the sides with the most nodes.
 pub fn largest_side(sides: &Sides) -> Option<usize> {
     (0..sides.count()).rev().max_by_key(|&side| sides.members(side).count())

@@ -27,6 +27,7 @@ impl Performer {
 
         let is_no_op = is_repeated_split || self.playhead.changes == changes_before;
         if is_no_op && let Some(reason) = reason {
+            self.is_turned_down = true;
             self.descriptions.pop();
             self.descriptions.push(format!("Nothing changes: {reason}."));
             if self.remarks.len() == remarks_before {

@@ -72,6 +72,8 @@ pub struct Performer {
     pub remarks: Vec<Remark>,
     /// The sentences that describe the current line's actions.
     pub descriptions: Vec<String>,
+    /// Whether an action of the current line was refused, or changed nothing.
+    pub is_turned_down: bool,
     /// The index of the description whose requests are being made.
     requesting: Option<usize>,
     /// The requests of the current line.
@@ -101,6 +103,7 @@ impl Performer {
             next: Next::Other,
             remarks: Vec::new(),
             descriptions: Vec::new(),
+            is_turned_down: false,
             requesting: None,
             sent: Vec::new(),
             waited_us: 0,

@@ -41,6 +41,7 @@ impl Performer {
                 };
                 // The result of a client's work follows the description.
                 if !state.is_work {
+                    self.is_turned_down |= matches!(state.outcome, RequestOutcome::Refused(_));
                     are_accepted &= state.outcome == RequestOutcome::Accepted;
                     let sentence = self.describe_reply(state, &sent.purpose);
                     self.remarks.extend(self.check_refusal(state, &sentence));

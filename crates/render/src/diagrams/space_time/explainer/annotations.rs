@@ -41,7 +41,9 @@ impl<'a> Painter<'a> {
         let moments = bounds.chain(arrivals).map(|time_us| plot.scale.moment(time_us as f64));
         let (first, last) = moments.fold((start, now), |(first, last), it| (first.min(it), last.max(it)));
         let last = last.min(now + PAUSES_AHEAD * pause);
-        let span = (last - first).clamp(PAUSES_MIN * pause, PAUSES_MAX * pause);
+        // A scenario's picture keeps everything that its lines did in view.
+        let pauses_max = if self.reveal.keeps_full_diagram { f64::INFINITY } else { PAUSES_MAX };
+        let span = (last - first).clamp(PAUSES_MIN * pause, pauses_max * pause);
         Some((first.max(last - span), span))
     }
 
@@ -85,15 +87,22 @@ impl<'a> Painter<'a> {
             owner: Owner::default().child(event_key(self.plot.diagram, index)),
             text: event.label.clone(),
             ink: if event.dot() == Dot::Wrong { Color::Fault } else { Color::Ink },
-            places: [(0.0, dy), (dx, dy), (0.0, -dy), (dx, -dy), (0.0, 2.0 * dy)].map(|(x, y)| dot.moved(x, y)).into(),
+            places: [(0.0, dy), (dx, dy), (0.0, -dy), (dx, -dy), (dx + self.em, 0.6 * dy), (0.0, 2.0 * dy)]
+                .map(|(x, y)| dot.moved(x, y))
+                .into(),
         }
     }
 
     pub(super) fn place_note(&mut self, Note { owner, text, ink, places }: Note) {
         let font = self.note_font();
-        let mut boxes = places.into_iter().map(|center| Rect::around(center, font.width(&text) + 6.0, font.size + 2.0));
+        let mut boxes: Vec<Rect> =
+            places.into_iter().map(|center| Rect::around(center, font.width(&text) + 6.0, font.size + 2.0)).collect();
+        let routes = self.routes();
+        boxes.sort_by_cached_key(|rect| routes.iter().any(|(_, route)| rect.is_crossed_by([route.from, route.until])));
         let left = self.viewport.line_start();
-        if let Some(rect) = boxes.find_map(|rect| if rect.right() > left { self.reserve(rect) } else { None }) {
+        if let Some(rect) =
+            boxes.into_iter().find_map(|rect| if rect.right() > left { self.reserve(rect) } else { None })
+        {
             let out = &mut self.out.scope(owner);
             out.rect(rect, 3.0, fill(Color::Ground));
             out.text(rect.center(), &text, font, Anchor::Middle, ink);
