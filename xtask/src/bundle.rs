@@ -105,6 +105,10 @@ fn compile(profile: BuildProfile) -> Result<PathBuf, String> {
         // The draft that follows has other features, so it could not reuse an incremental build.
         cargo.args(["--no-default-features", "--config=profile.draft.package.netsplit-app.incremental=false"]);
     }
+    if let Ok(strip) = std::env::var("CARGO_PROFILE_DRAFT_STRIP") {
+        // The variable does not reach a package that has settings of its own.
+        cargo.arg(format!("--config=profile.draft.package.netsplit-app.strip='{strip}'"));
+    }
     // Leptos then builds views from boxed parts instead of one type for each: a tenth less of wasm, and it compiles faster.
     let mut flags = vec!["--cfg".to_owned(), "erase_components".to_owned()];
     if profile == BuildProfile::Publish {

@@ -49,3 +49,11 @@ fn a_debug_assertion_is_reported_only_where_the_profile_disables_it() {
         assert_eq!(complaints(enabled), 0, "{enabled}");
     }
 }
+
+/// With function names, the draft's wasm is twice as large, and takes much longer to bind.
+#[test]
+fn the_draft_of_the_app_is_stripped() {
+    let manifest = fs::read_to_string(root().join("Cargo.toml")).unwrap();
+    let table = manifest.lines().skip_while(|&line| line != "[profile.draft.package.netsplit-app]").skip(1);
+    assert!(table.take_while(|line| !line.starts_with('[')).any(|line| line == r#"strip = "symbols""#));
+}
