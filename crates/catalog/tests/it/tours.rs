@@ -18,9 +18,13 @@ use view::lens::space_time::{Relation, SpaceTime, Window};
 const ALL: Window = Window { from_us: 0, until_us: u64::MAX };
 
 pub fn player(id: &str) -> Player {
+    Player::new(read_tour(id)).unwrap_or_else(|error| panic!("{id}: {error}"))
+}
+
+/// Reads a tour without playing it.
+fn read_tour(id: &str) -> Tour {
     let shelved = catalog::catalog().find_tour(id).expect("a tour on the shelf");
-    Player::new(Tour::read(catalog::catalog(), text(shelved)).unwrap_or_else(|error| panic!("{id}: {error}")))
-        .unwrap_or_else(|error| panic!("{id}: {error}"))
+    Tour::read(catalog::catalog(), text(shelved)).unwrap_or_else(|error| panic!("{id}: {error}"))
 }
 
 /// What the page does with a scene.
@@ -695,16 +699,16 @@ fn what_is_to_be_learned_is_asked_on_the_stage() {
 #[test]
 fn each_tour_asks_for_a_prediction() {
     for shelved in shelf() {
-        let player = player(shelved.id);
-        assert!(player.tour().steps.iter().any(|step| step.prediction.is_some()), "{}", shelved.id);
-        assert!(!player.tour().saw.is_empty(), "{} does not say what there was to see", shelved.id);
+        let tour = read_tour(shelved.id);
+        assert!(tour.steps.iter().any(|step| step.prediction.is_some()), "{}", shelved.id);
+        assert!(!tour.saw.is_empty(), "{} does not say what there was to see", shelved.id);
     }
 }
 
 #[test]
 fn predictions_use_no_markup_because_they_are_shown_as_plain_text() {
     for shelved in shelf() {
-        for prediction in player(shelved.id).tour().steps.iter().filter_map(|step| step.prediction.as_ref()) {
+        for prediction in read_tour(shelved.id).steps.iter().filter_map(|step| step.prediction.as_ref()) {
             let texts = prediction.answers.iter().map(|answer| &answer.says);
             for text in texts.chain([&prediction.question, &prediction.reveal]) {
                 assert!(!text.contains(['*', '`']), "{}: {text}", shelved.id);

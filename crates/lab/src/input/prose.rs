@@ -11,6 +11,8 @@ pub fn replace_names(text: &str, pairs: &[(&str, &str)]) -> String {
         return (*new).to_owned();
     }
 
+    // Most texts mention few of the names, or none.
+    let pairs: Vec<(&str, &str)> = pairs.iter().copied().filter(|(old, _)| text.contains(old)).collect();
     let mut out = String::with_capacity(text.len());
     let mut is_quoted = false;
     let mut rest = text;

@@ -65,14 +65,16 @@ fn every_wording_of_a_synonym_reads_as_its_meaning() {
             |lab: &str, phrase: &str, text: &str| canonical(&format!("{lab}\n{keyword} {}", filled(phrase, text)));
 
         for (meaning, patterns) in table {
-            let samples = labs.iter().flat_map(|lab| TEXTS.map(|text| (lab, text)));
-            let samples: Vec<_> =
-                samples.filter_map(|(lab, text)| Some((lab, text, read(lab, meaning, text)?))).collect();
+            let mut unread: Vec<String> = patterns.iter().flat_map(|pattern| wordings(pattern)).collect();
             // A lab's own meaning comes first, as that of `promote` in Raft, so one lab is enough.
-            let is_read = |wording: &String| {
-                samples.iter().any(|(lab, text, expected)| read(lab, wording, text).as_ref() == Some(expected))
-            };
-            wrong.extend(patterns.iter().flat_map(|pattern| wordings(pattern)).filter(|it| !is_read(it)));
+            for (lab, text) in labs.iter().flat_map(|lab| TEXTS.map(|text| (lab, text))) {
+                if !unread.is_empty()
+                    && let Some(expected) = read(lab, meaning, text)
+                {
+                    unread.retain(|wording| read(lab, wording, text).as_ref() != Some(&expected));
+                }
+            }
+            wrong.extend(unread);
         }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
