@@ -8,6 +8,7 @@
 
 pub mod commands;
 mod format;
+pub mod phrase;
 pub mod record;
 mod words;
 

@@ -6,8 +6,9 @@ use lab::commands::ops::OpInfo;
 use lab::facts::UserMove;
 use lab::input::params::{ParamInfo, Setting};
 use lab::narration::commands::format_setting;
+use lab::narration::phrase::{Object, Phrase, Verb};
 use serde_json::Value;
-use sim::{Command, DiskMode, LinkChange, Manual, MessageAct, NodeId};
+use sim::{Command, Manual, MessageAct, NodeId};
 use view::scene::NodeKind;
 
 use super::LatestMove;
@@ -89,7 +90,7 @@ impl Session {
         let has_failed = self.failed_request(latest).is_some();
         for (command, _) in named {
             let clause = match command {
-                Command::Request { node, op } if has_failed => self.operation_clause(names.of(*node), op),
+                Command::Request { node, op } if has_failed => self.operation_clause(names.of(*node), id_of(op)),
                 _ => self.clause(command),
             };
             match clauses.last_mut() {
@@ -128,59 +129,33 @@ impl Session {
         (says_more && !label.is_empty() && !self.is_free_play()).then_some(label)
     }
 
-    #[warn(clippy::wildcard_enum_match_arm)]
     fn clause(&self, command: &Command<Value>) -> Clause {
         let names = self.vocabulary().shown;
-        let on_node = |verb, node: &NodeId| Clause::new(verb, names.of(*node), "nodes");
-        let on_link = |verb, from: &NodeId, to: &NodeId, both: &bool| {
-            Clause::new(
-                verb,
-                format!("{} {} {}", names.of(*from), if *both { "–" } else { "→" }, names.of(*to)),
+        let Phrase { verb: Verb { past, .. }, object, complement, .. } = Phrase::of(command);
+        match object {
+            Object::Node(node) => Clause::new(past, names.of(node), "nodes"),
+            Object::Part(node, part) => {
+                Clause::new(past, format!("the {part} of {}", names.of(node)), "").then(complement)
+            }
+            Object::Link { from, to, both } => Clause::new(
+                past,
+                format!("{} {} {}", names.of(from), if both { "–" } else { "→" }, names.of(to)),
                 "links",
-            )
-        };
-        let on_part = |verb, node: &NodeId, part| Clause::new(verb, format!("the {part} of {}", names.of(*node)), "");
-        match command {
-            Command::Crash(node) => on_node("crashed", node),
-            Command::Restart(node) => on_node("restarted", node),
-            Command::Pause(node) => on_node("paused", node),
-            Command::Resume(node) => on_node("resumed", node),
-            Command::AddNode(node) => on_node("added", node),
-            Command::RemoveNode(node) => on_node("removed", node),
-            Command::Move { node, .. } => on_node("moved", node),
-            Command::Cut { from, to, both } => on_link("cut", from, to, both),
-            Command::Heal { from, to, both } => on_link("healed", from, to, both),
-            Command::Hold { from, to, both } => on_link("held the messages on", from, to, both),
-            Command::Release { from, to, both } => on_link("released the messages on", from, to, both),
-            Command::Link { from, to, both, change } => on_link(link_verb(change), from, to, both),
-            Command::HealAll => Clause::new("healed", "all links", ""),
-            Command::Partition(groups) => self.partition_clause(groups),
-            Command::Message { id, act } => {
-                let message = format!("a message from {} to {}", names.of(id.from), names.of(id.to));
-                Clause::new(message_verb(*act), message, "messages")
+            ),
+            Object::AllLinks => Clause::new(past, "all links", ""),
+            Object::Sides(groups) => self.partition_clause(groups),
+            Object::Message(id) => {
+                Clause::new(past, format!("a message from {} to {}", names.of(id.from), names.of(id.to)), "messages")
             }
-            Command::Clock { node, offset_us: 0, drift_ppm: 0 } => on_part("reset", node, "clock"),
-            Command::Clock { node, .. } => on_part("skewed", node, "clock"),
-            Command::Disk { node, mode, .. } => match mode {
-                DiskMode::Normal => on_part("repaired", node, "disk"),
-                DiskMode::Slow => on_part("slowed", node, "disk"),
-                DiskMode::Full => on_part("filled", node, "disk"),
-                DiskMode::LoseUnsynced => on_part("set", node, "disk").then(" to lose unsynced writes"),
-                DiskMode::Torn => on_part("set", node, "disk").then(" to tear writes"),
+            Object::Setting(key, (low, high)) => match self.run_as_opened().entry.info.schema().param_set_by(key) {
+                Some(param) => self.setting_clause(param, Setting { low, high }),
+                None => Clause::new(past, "a parameter", ""),
             },
-            Command::Manual(manual) => match manual {
-                Manual::Start => Clause::new("took over", "the network", ""),
-                Manual::Stop => Clause::new("let", "the network run by itself again", ""),
-                Manual::Fire { node, .. } => on_part("fired", node, "timer"),
-            },
-            &Command::Set { key, value: (low, high) } => {
-                match self.run_as_opened().entry.info.schema().param_set_by(key) {
-                    Some(param) => self.setting_clause(param, Setting { low, high }),
-                    None => Clause::new("set", "a parameter", ""),
-                }
+            Object::Operation(node, id) => self.operation_clause(names.of(node), id),
+            Object::DeliveryByHand if *command == Command::Manual(Manual::Start) => {
+                Clause::new("took over", "the network", "")
             }
-            Command::Request { node, op } => self.request_clause(names.of(*node), op),
-            _ => unreachable!("clippy reports a command that is missing here"),
+            Object::DeliveryByHand => Clause::new("let", "the network run by itself again", ""),
         }
     }
 
@@ -216,19 +191,7 @@ impl Session {
         }
     }
 
-    fn request_clause(&self, node: &str, op: &Value) -> Clause {
-        // Labs with services share the operations that set a service's failure mode.
-        let verb = match id_of(op) {
-            "fails" => "broke",
-            "slow" => "slowed",
-            "works" => "repaired",
-            _ => return self.operation_clause(node, op),
-        };
-        Clause::new(verb, node, "nodes")
-    }
-
-    fn operation_clause(&self, node: &str, op: &Value) -> Clause {
-        let id = id_of(op);
+    fn operation_clause(&self, node: &str, id: &str) -> Clause {
         let known = self.run_as_opened().entry.info.ops.iter().find(|known| known.id == id);
         let title = known.map_or(id, |known: &OpInfo| known.title);
         Clause::new("chose", format!("“{title}”"), "").then(&format!(" on {node}"))
@@ -273,23 +236,4 @@ pub(super) fn changed_side(whole: UserMove<'_, Value>) -> Option<NodeId> {
     let Some(Command::Partition(groups)) = commands.next() else { return None };
     let [node] = groups.first()?[..] else { return None };
     commands.any(|command| matches!(command, Command::Heal { from, .. } if *from == node)).then_some(node)
-}
-
-fn link_verb(change: &LinkChange) -> &'static str {
-    match change {
-        _ if change.resets() => "reset",
-        LinkChange { loss_ppm: Some(1..), .. } => "added message loss to",
-        LinkChange { latency_us: Some(_), .. } => "changed the latency of",
-        _ => "changed",
-    }
-}
-
-const fn message_verb(act: MessageAct) -> &'static str {
-    match act {
-        MessageAct::Drop => "dropped",
-        MessageAct::Hold => "held",
-        MessageAct::Release => "released",
-        MessageAct::Duplicate => "duplicated",
-        MessageAct::Deliver => "delivered",
-    }
 }
