@@ -17,12 +17,14 @@ test("a dragged cut shows money from the future, and leaves the run alone", asyn
   await page.mouse.move(20, box.y, { steps: 3 });
   await page.mouse.up();
   await expect(sum(page)).toHaveText(/\$30 arrives from the future.*Total \$330/);
+  await expect(page.locator(".caption")).toContainText("Your cut is inconsistent: $30 arrives from the future.");
   expect(await page.evaluate(() => window.netsplit.run().commands ?? [])).toEqual([]);
 });
 
 test("a key moves the cut past one transfer, and a snapshot replaces it", async ({ page }) => {
   await handle(page, "Bob").press("ArrowRight");
   await expect(sum(page)).toHaveText(/Bob \$150.*In flight \$0, Total \$300/);
+  await expect(page.locator(".caption")).toContainText("Your cut is consistent.");
   await expectAccessible(page);
   await page.evaluate(() => window.netsplit.apply({ do: "request", node: "n1", op: "snapshot" }));
   await page.evaluate(() => window.netsplit.seek(400_000));

@@ -81,6 +81,8 @@ pub enum Event {
     ExecuteAll(Vec<NamedCommand>),
     /// Ends a stroke that cuts nothing. The run stays as it is, and the caption says so.
     MissStroke,
+    /// Moves the cut through a space-time diagram, which changes no run. It has the cut's inconsistency, if there is one.
+    MoveCut(Option<String>),
     /// Executes a command at an earlier time, or else now.
     ExecuteAt {
         command: NamedCommand,

@@ -1,8 +1,9 @@
-//! The answers to moves that give the run no command, and so have no twin: a stroke that misses, an undo and a restart.
+//! The answers to moves that give the run no command, and so have no twin: a stroke that misses, a moved cut, an undo and a restart.
 
 use lab::prelude::Command;
 use session::{Run, Undone};
 
+use super::selector::IS_PAUSED;
 use super::{Caption, CaptionSource};
 
 const STARTED_OVER: &str = "The run started over.";
@@ -10,6 +11,13 @@ const UNDONE: &str = "Your last move is undone.";
 
 pub(crate) fn missed_stroke() -> Caption {
     remark("Your line cut nothing.", "To cut nodes off, draw all the way around them.".to_owned())
+}
+
+pub(crate) fn moved_cut(inconsistency: Option<&str>) -> Caption {
+    const RULE: &str = "In a consistent cut, each message that has arrived has also been sent.";
+    let title =
+        inconsistency.map_or("Your cut is consistent.".to_owned(), |it| format!("Your cut is inconsistent: {it}."));
+    remark(&title, format!("{RULE} {IS_PAUSED}"))
 }
 
 /// The answer to a setting that has opened `run` at its start. `text` names the move and explains it.

@@ -26,7 +26,7 @@ const HOLD_MS: f64 = 1_200.0;
 const READING_FACTOR_MIN: f64 = 0.15;
 
 const WAITS_FOR_PLAY: &str = "The run is paused. Press Play to see the result.";
-const IS_PAUSED: &str = "Press Play to go on.";
+pub(super) const IS_PAUSED: &str = "Press Play to go on.";
 
 /// The present moment, as the caption sees it.
 #[derive(Clone, Copy)]

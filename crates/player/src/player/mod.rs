@@ -174,6 +174,7 @@ impl Player {
             Event::ExecuteAt { command, at_us: None } => self.execute(&command)?,
             Event::ExecuteAll(commands) => self.execute_all(&commands)?,
             Event::MissStroke => self.remark(remark::missed_stroke()),
+            Event::MoveCut(inconsistency) => self.remark(remark::moved_cut(inconsistency.as_deref())),
             Event::ExecuteAt { command, at_us: Some(at_us) } => self.edit_past(|it| it.insert(&[command], at_us))?,
             Event::ExecuteJson(command) => self.change(|session| session.apply(&command))?,
             Event::PauseNode { node, length_us } => self.change(|session| session.pause_for(&node, length_us))?,

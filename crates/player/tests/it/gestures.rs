@@ -119,6 +119,17 @@ fn a_canceled_stroke_cuts_nothing() {
 }
 
 #[test]
+fn a_moved_cut_is_answered_with_its_consistency() {
+    let mut page = Page::raft();
+    let mut title_after = |inconsistency: Option<&str>| {
+        page.send(Event::MoveCut(inconsistency.map(str::to_owned)));
+        page.player.run(Side::First).caption().title.clone()
+    };
+    assert_eq!(title_after(None), "Your cut is consistent.");
+    assert_eq!(title_after(Some("m arrives unsent")), "Your cut is inconsistent: m arrives unsent.");
+}
+
+#[test]
 fn a_stroke_that_cuts_nothing_says_so_and_the_earlier_answer_returns() {
     let mut page = Page::raft();
     let caption = |page: &Page| page.player.run(Side::First).caption().clone();

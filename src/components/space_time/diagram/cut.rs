@@ -2,7 +2,7 @@
 
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::prelude::*;
-use render::diagrams::space_time::{Plot, Viewport};
+use render::diagrams::space_time::{CutSum, Plot, Viewport};
 use view::geometry::Point;
 use view::global_state::Cut;
 
@@ -55,7 +55,7 @@ pub(super) fn handles(picture: DiagramView) -> AnyView {
 }
 
 impl CutControl {
-    /// Shows a changed cut, and pauses so that it does not scroll away.
+    /// Shows and explains a changed cut, and pauses so that it does not scroll away.
     fn change(self, change: impl FnOnce(&Plot<'_>, &Viewport) -> Option<Cut>) {
         let (state, viewport) = (self.picture.state, self.picture.viewport_now());
         let Some(cut) = state.with_plot(&viewport, |plot| change(plot, &viewport)) else { return };
@@ -64,6 +64,8 @@ impl CutControl {
         }
         state.picked.set([None; 2]);
         state.hovered.set(None);
+        let inconsistency = state.with_plot(&viewport, |plot| CutSum::new(plot.diagram, &cut).fault());
+        state.playground.send(Event::MoveCut(inconsistency));
         state.own_cut.set(Some(cut));
     }
 
