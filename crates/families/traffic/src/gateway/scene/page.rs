@@ -74,10 +74,11 @@ pub(super) fn tiles(page: Option<&Trace>, parts: u32, now_us: u64) -> BoardPart 
         Tile { at, small, title, text, hue, state, ..Tile::default() }
     };
     let title = page.map_or_else(
-        || "Waiting for a request".into(),
+        || "No page in progress".into(),
         |page| {
             let (arrived, age) = (page.parts.iter().flatten().count(), duration(age_us(page, now_us)));
-            format!("One page: {arrived} of {parts} parts, {age}")
+            let has_timed_out = matches!(page.ended, Some((_, Outcome::Partial | Outcome::Failed)));
+            format!("One page: {arrived} of {parts} parts, {age}{}", if has_timed_out { " timeout" } else { "" })
         },
     );
     let graph = Graph {

@@ -74,6 +74,7 @@ fn a_timeout_leaves_gaps_or_wastes_the_page() {
         play_to(&mut session, id);
         save(&session, variant);
         assert_eq!([CellState::Plain, CellState::AtRisk].map(|state| count_tiles(&session, state)), [kept, 4]);
+        assert!(scene(&session).board[0].title.ends_with("150 ms timeout"), "{}", scene(&session).board[0].title);
         assert_eq!(problems(&mut session, 1_000_000, 4), [""; 0]);
     }
 }
