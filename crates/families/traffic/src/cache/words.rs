@@ -10,6 +10,12 @@ pub(super) fn key_name(key: u64, names: &Names) -> String {
     names.datum(format_args!("key {key}"))
 }
 
+/// Returns the author's write, such as `x=7`, or else the version with its key.
+pub(super) fn version_name(key: u64, version: u64, names: &Names) -> String {
+    let label = format!("v{version}");
+    if names.has_datum(&label) { names.whole_write(label) } else { format!("{label} of {}", key_name(key, names)) }
+}
+
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, names))
         .unwrap_or_else(|| narrate_event(record, names))
@@ -21,15 +27,12 @@ fn narrate_note(note: &Note, names: &Names) -> Narration {
         Note::Reads { key, .. } => routine(format!("asks {} for {}", names.of(CACHE), key_name(*key, names))),
         Note::Fetches(key) => routine(format!("queries {} for {}", names.of(DATABASE), key_name(*key, names))),
         Note::Got { key, version, hit, .. } => routine(format!(
-            "reads {} of {} from {}",
-            names.version(version),
-            key_name(*key, names),
+            "reads {} from {}",
+            version_name(*key, *version, names),
             names.of(if *hit { CACHE } else { DATABASE })
         )),
         Note::Failed(_) => event("times out on a read").plural("time out on a read"),
-        Note::Wrote { key, version } => {
-            event(format!("finishes writing {} of {}", names.version(version), key_name(*key, names)))
-        }
+        Note::Wrote { key, version } => event(format!("finishes writing {}", version_name(*key, *version, names))),
         Note::Filled { key, readers: 0 } => event(format!("stores {}", key_name(*key, names))),
         Note::Filled { key, readers: 1 } => {
             event(format!("stores {} and answers a waiting read", key_name(*key, names)))

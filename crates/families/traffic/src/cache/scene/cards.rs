@@ -6,7 +6,7 @@ use sim::cell;
 use super::reads::{ReadResult, Reads};
 use crate::cache::cache_server::CacheEntry;
 use crate::cache::database::Task;
-use crate::cache::words::key_name;
+use crate::cache::words::version_name;
 use crate::cache::{CACHE, Cell as DiskCell, DATABASE, Msg, Node, TIMEOUT_US};
 
 const CLIENT_TIER: usize = 0;
@@ -108,8 +108,7 @@ pub(super) fn database(written_key: Option<u64>, world: &World<Node>, names: &Na
     let version = |key| cell!(world.disk(DATABASE), DiskCell::Table).map_or(1, |table| table.version(key));
     let data = match written_key {
         _ if config.keys == 1 => Row::new(names.datum("Key 1"), names.version(version(1))).hue(hue(version(1))),
-        Some(key) => Row::new("Wrote", format!("{} {}", key_name(key, names), names.version(version(key))))
-            .hue(hue(version(key))),
+        Some(key) => Row::new("Wrote", version_name(key, version(key), names)).hue(hue(version(key))),
         None => Row::new("Can serve", format!("{}/s", u64::from(config.workers) * 1_000_000 / config.service_us)),
     };
     let wait_us = queued(world).next().map_or(0, |task| age_us(task, world));
