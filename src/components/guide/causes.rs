@@ -85,14 +85,14 @@ fn ExplainButton() -> impl IntoView {
     view! { <button class="explain primary" on:click=explain>"Explain"</button> }
 }
 
-/// Opens the same run under the correct variant beside this one.
+/// Opens the same run under the correct variant beside this one, unless that would fail alike.
 #[component]
 pub fn CompareButton() -> impl IntoView {
     let (playground, router) = (use_playground(), use_router());
     move || {
         let lab = playground.lab.get();
         let is_faulty = matches!(playground.variant.get().kind, VariantKind::Bug | VariantKind::Cost);
-        is_faulty.then(|| {
+        (is_faulty && !lab.capabilities.bugs_break_assumptions).then(|| {
             let open = move |_| {
                 // The home page has room for one stage only.
                 router.home.set(false);

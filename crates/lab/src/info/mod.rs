@@ -159,6 +159,8 @@ pub struct Capabilities {
     pub background_work: Option<(check::Property, &'static str)>,
     /// Whether a restarted machine is a new process with no knowledge of its past.
     pub forgets_on_restart: bool,
+    /// Whether its bugs run the correct protocol outside that protocol's assumptions. The correct variant fails in the same run.
+    pub bugs_break_assumptions: bool,
     /// The wall clocks' reading at the start of a run, in µs. Readings are unsigned, so this limits how far back a clock can be set.
     pub wall_at_start_us: u64,
     /// The time at which a replay of a recorded test ends, in µs. It is 0 in a simulation.
@@ -176,6 +178,7 @@ impl Capabilities {
         export: None,
         background_work: None,
         forgets_on_restart: false,
+        bugs_break_assumptions: false,
         wall_at_start_us: 0,
         recorded_until_us: 0,
     };

@@ -39,7 +39,9 @@ static INFO: LabInfo = LabInfo {
         ..BASE.listing
     },
     variants: &[
-        correct("Nodes may crash, but messages arrive on time, so a timeout always means a crash."),
+        correct(
+            "It assumes that a timeout means a crash. A partition breaks that assumption, so the checks then promise nothing.",
+        ),
         bug(Bugs::PARTITION),
     ],
     params: &[
@@ -113,6 +115,7 @@ static INFO: LabInfo = LabInfo {
         speed: 0.02,
         ..BASE.scenario
     },
+    capabilities: Capabilities { bugs_break_assumptions: true, ..BASE.capabilities },
     ..BASE
 };
 

@@ -74,8 +74,8 @@ pub(crate) type Config = commitment::Config<Bugs>;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
 pub(crate) struct Bugs {
-    /// The same protocol on a network that can partition. Each side presumes that the other has crashed, and decides alone.
-    #[title("assumes no partitions")]
+    /// The same protocol, but the checks also judge partitions. Each side presumes that the other has crashed, and decides alone.
+    #[title("used where the network can partition")]
     pub partition: bool,
 }
 
