@@ -200,7 +200,8 @@ impl Still {
             return (width, height);
         }
         let (size, _) = roomy_size(std::slice::from_ref(session), view, view::geometry::Size::new(width, height));
-        (size.width, size.height)
+        let headlines = session.revealed_stage().scene.map_or(0, |scene| scene.headlines.len());
+        (size.width, size.height + picture::caption(session).height(size.width, headlines))
     }
 
     /// Draws a session's sequence diagram, as SVG. It has no caption, because its headings and violations are in it.

@@ -81,7 +81,7 @@ fn draw(view: Picture, session: &Session, mut stage: Stage, time_us: f64, size: 
     let annotations = &session.reveal().annotations;
     let Some(ring) = ring else { return Canvas::of_stage(stage, viewport, annotations, caption, time_us) };
 
-    viewport.height -= caption.height(viewport.width);
+    viewport.height -= caption.height(viewport.width, 0);
     let layout = RingArranger::default().arrange(&mut stage, ring, &Input::default(), session.reveal(), viewport);
     Canvas::laid_out(&stage, &layout, annotations, caption, time_us)
 }

@@ -2,7 +2,7 @@
 
 use view::geometry::{Point, evenly_spaced, stroke_length};
 use view::lens::sequence::Fate;
-use view::{Condition, Stage, shapes};
+use view::{Condition, Link, Stage, shapes};
 
 use super::line_labels::{LabelSpace, LabeledLine, MISLEADING_COST};
 use crate::draw;
@@ -15,6 +15,7 @@ use crate::shapes::direction::Direction;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
 
+const AMBER_HUE: u32 = 1;
 const HEAD_LENGTH: f64 = 9.0;
 /// The distance of two opposite arrows from their link.
 const LANE_OFFSET: f64 = 6.0;
@@ -60,18 +61,20 @@ fn draw_routed(routed: &[Routed<'_>], faults: &[LinkFault], stage: &Stage, layou
     if routed.is_empty() && faults.is_empty() {
         return overlay;
     }
-    for &Routed { arrow, ends: (from, to), ref line } in routed {
-        // A cut keeps its mark, unless an arrow ends in a cross there.
-        let is_intact = stage.links.iter().any(|link| (link.a, link.b) == (from.min(to), from.max(to)) && link.up());
-        if is_intact || arrow.fate == Fate::Lost {
-            overlay.replaced_links.push((from, to));
-        }
-        overlay.arrow_lines.push(line.points.clone());
-    }
+    overlay.replaced_links = routed.iter().map(|it| it.ends).collect();
+    overlay.arrow_lines = routed.iter().map(|it| it.line.points.clone()).collect();
 
     let mut out = Drawing::default();
-    let faulty: Vec<LabeledLine> =
-        faults.iter().filter_map(|fault| draw_link_fault(&mut out, fault, stage, layout)).collect();
+    let faulty: Vec<_> =
+        faults.iter().filter_map(|fault| draw_link_fault(&mut out, fault, &overlay, stage, layout)).collect();
+    for link in stage.links.iter().filter(|link| !link.up() && overlay.replaces(link) && stage.shows_link(link)) {
+        // A cut keeps its mark, unless an arrow ends in a cross there. The arrows show which direction works.
+        let is_lost_here =
+            |it: &Routed<'_>| it.arrow.fate == Fate::Lost && [(link.a, link.b), (link.b, link.a)].contains(&it.ends);
+        if !routed.iter().any(is_lost_here) {
+            draw::cut_mark(&mut out, stage, &Link { forward: false, backward: false, ..*link });
+        }
+    }
     for arrow in routed {
         draw_arrow(&mut out.scope((&arrow.arrow.from, &arrow.arrow.to)), arrow);
     }
@@ -83,16 +86,22 @@ fn draw_routed(routed: &[Routed<'_>], faults: &[LinkFault], stage: &Stage, layou
     let plain_links = stage.links.iter().filter(|link| stage.shows_link(link) && !overlay.replaces(link));
     space.avoided.extend(plain_links.flat_map(|link| points_of(stage, link.a, link.b)));
     overlay.clear_count = draw_labels(&mut out, routed, &mut space, stage, layout);
-    for (index, line) in faulty.iter().enumerate() {
+    for (index, (line, ground)) in faulty.iter().enumerate() {
         if let Some((rect, _)) = space.place(line, &[]) {
-            space.draw(&mut out.scope(("fault", index)), line, rect, Color::WaitGround);
+            space.draw(&mut out.scope(("fault", index)), line, rect, *ground);
         }
     }
     Overlay { notes: out.figures, ..overlay }
 }
 
-/// Draws an amber band along a link, unless a partition hides that link. Returns its line.
-fn draw_link_fault(out: &mut Drawing, fault: &LinkFault, stage: &Stage, layout: &Layout) -> Option<LabeledLine> {
+/// Draws a faulty link, unless a partition or an arrow hides it. Returns its line, and the background of its label.
+fn draw_link_fault(
+    out: &mut Drawing,
+    fault: &LinkFault,
+    overlay: &Overlay,
+    stage: &Stage,
+    layout: &Layout,
+) -> Option<(LabeledLine, Color)> {
     let (a, b) = (index_of(stage, &fault.ends[0])?, index_of(stage, &fault.ends[1])?);
     let mut points = points_of(stage, a, b);
     let covers: Vec<Cover<'_>> = stage.shown_nodes().map(|node| Cover::of(stage, layout, node)).collect();
@@ -101,12 +110,18 @@ fn draw_link_fault(out: &mut Drawing, fault: &LinkFault, stage: &Stage, layout: 
         return None;
     }
 
-    let out = &mut out.scope(&fault.ends);
-    // The band is interrupted where the link passes behind a node.
-    for stretch in points.chunk_by(|from, to| from.distance(*to) < 2.0 * PITCH) {
-        out.line(stretch, stroke(Color::Hue(1), 2.6));
+    let (style, ink, ground) = if fault.is_cut {
+        (stroke(Color::Fault, 1.6).dotted(), Color::Fault, Color::FaultGround)
+    } else {
+        (stroke(Color::Hue(AMBER_HUE), 2.6), Color::Ink, Color::WaitGround)
+    };
+    if !overlay.replaced_links.iter().any(|&ends| ends == (a, b) || ends == (b, a)) {
+        // The line is interrupted where it passes behind a node.
+        for stretch in points.chunk_by(|from, to| from.distance(*to) < 2.0 * PITCH) {
+            out.scope(&fault.ends).line(stretch, style);
+        }
     }
-    Some(LabeledLine { points, rows: vec![(fault.text.clone(), Color::Ink)] })
+    Some((LabeledLine { points, rows: vec![(fault.text.clone(), ink)] }, ground))
 }
 
 /// Returns the number of arrows that cross no card, and have a clear label or need none.

@@ -14,6 +14,9 @@ use crate::shapes::rect::Rect;
 /// A shorter arrow is mostly head and label.
 const ARROW_LENGTH_MIN: f64 = 48.0;
 
+/// A link that passes behind a card seems to end there, which is worse than untidy.
+const HIDDEN_LINK_FLAWS: usize = 3;
+
 /// The number of stubby arrows, of texts that are shortened or touch another, and of lines that cross a text, a card or another line.
 #[must_use]
 pub fn count(stage: &Stage, layout: &Layout, overlay: &Overlay) -> usize {
@@ -29,17 +32,19 @@ pub fn count(stage: &Stage, layout: &Layout, overlay: &Overlay) -> usize {
     let mut lines: Vec<Vec<Point>> = links.map(|link| shapes::route(stage, link.a, link.b)).collect();
     lines.extend_from_slice(&overlay.arrow_lines);
     let outside_nodes = [draw::backdrop, draw::gates].map(|layer| layer(stage, layout));
-    let mut obstacles: Vec<Rect> = outside_nodes.iter().flatten().filter_map(Figure::text_box).collect();
+    let labels: Vec<Rect> = outside_nodes.iter().flatten().filter_map(Figure::text_box).collect();
     // The links of a mesh cross at any size.
+    let mut cards = Vec::new();
     if layout.plan.flow != Flow::Mesh {
         count += count_pairs(&lines, |a, b| cross(a, b));
-        obstacles.extend(stage.shown_nodes().map(|node| layout.plan.seats[node].body.grown(-3.0)));
+        cards.extend(stage.shown_nodes().map(|node| layout.plan.seats[node].body.grown(-3.0)));
     }
 
     count += overlay.arrow_lines.iter().filter(|line| stroke_length(line) < ARROW_LENGTH_MIN).count();
     for line in &lines {
         let points = points_on(line);
-        count += obstacles.iter().filter(|obstacle| points.iter().any(|&point| obstacle.contains(point))).count();
+        let crossed = |areas: &[Rect]| areas.iter().filter(|area| points.iter().any(|&it| area.contains(it))).count();
+        count += crossed(&labels) + HIDDEN_LINK_FLAWS * crossed(&cards);
     }
     count
 }

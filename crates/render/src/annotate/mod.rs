@@ -15,7 +15,7 @@ mod note;
 mod stage;
 mod trim;
 
-pub use trim::blank_parts;
+pub use trim::{blank_parts, has_blank_logs};
 
 use crate::layout::annotations::Annotator;
 use crate::shapes::bounds::bounding_box;

@@ -1,6 +1,6 @@
 //! Removes what a still has no use for: traffic, and the room that a running lab keeps for later.
 
-use view::scene::{Arrangement, BoardPart, Cell, CellState, Content, Graph, Lesson, Scene, Tile};
+use view::scene::{Arrangement, BoardPart, Cell, CellState, Content, Graph, Lesson, Scene, ShelfKind, Tile};
 use view::{Condition, Stage};
 
 use crate::layout::annotations::{Annotations, StepArrow};
@@ -18,6 +18,9 @@ pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
     for part in &mut scene.board {
         remove_spare_rows(&mut part.content);
     }
+    if still.has_blank_logs {
+        scene.shelves.retain(|shelf| shelf.kind != ShelfKind::Log);
+    }
     for &index in still.blank_parts.iter().rev() {
         remove_part(scene, index);
     }
@@ -33,18 +36,24 @@ pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
     }
 }
 
-/// The indices of the charts and tables that have no data. In a node's own part, an empty row says something about that node.
+/// The indices of the charts and tables that have no data.
 #[must_use]
 pub fn blank_parts(stage: &Stage) -> Vec<usize> {
     let board = stage.scene.as_ref().map_or(&[][..], |scene| &scene.board);
-    let blank: Vec<usize> = (0..board.len()).filter(|&index| is_blank(&board[index])).collect();
-    let is_whole_picture = stage.nodes.len() == 1 && blank.len() == board.len();
-    if is_whole_picture { Vec::new() } else { blank }
+    (0..board.len()).filter(|&index| is_blank(&board[index])).collect()
+}
+
+/// Whether no log has an entry.
+#[must_use]
+pub fn has_blank_logs(stage: &Stage) -> bool {
+    let mut shelves = stage.scene.iter().flat_map(|scene| &scene.shelves);
+    shelves.all(|shelf| shelf.kind != ShelfKind::Log || shelf.end() == shelf.first)
 }
 
 fn is_blank(part: &BoardPart) -> bool {
     let is_placeholder = |cell: &Cell| cell.state == CellState::Hollow && cell.text.is_empty();
-    part.owner.is_none()
+    // In a node's own part, an empty row with a label says something about that node.
+    (part.owner.is_none() || part.title.is_empty() && matches!(part.content, Content::Graph(_)))
         && match &part.content {
             Content::Strips(strips) => {
                 strips.rows.iter().all(|row| row.note.is_none() && row.cells.iter().all(is_placeholder))

@@ -7,6 +7,7 @@ use view::shapes::Anchor;
 use crate::layout::{Layout, groups};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill};
+use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
 pub fn draw(out: &mut Drawing, scene: &Scene, layout: &Layout) {
@@ -23,6 +24,10 @@ pub fn draw(out: &mut Drawing, scene: &Scene, layout: &Layout) {
         let out = &mut out.scope(seat.group);
         let label =
             Font::SMALL_BOLD.shorten(&scene.groups[seat.group].label[..seat.label_bytes], seat.label.width + 0.5);
+        let is_crossed = |outline: &Rect| outline.intersects(&seat.label) && !outline.encloses(&seat.label);
+        if seats.iter().flat_map(|other| &other.outlines).any(is_crossed) {
+            out.rect(Rect::around(seat.label.center(), seat.label.width + 6.0, 15.0), 4.0, fill(Color::Panel));
+        }
         out.text(Point::new(seat.label.x, seat.label.center().y), &label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
     }
 }

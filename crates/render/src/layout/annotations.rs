@@ -82,13 +82,14 @@ impl StepArrow {
     pub(crate) const LINE_HEIGHT: f64 = 15.0;
 }
 
-/// A link that a story has slowed down or made lossy.
+/// A link that a story has slowed down or made lossy, or a cut one that its lab does not draw.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LinkFault {
     /// The ids of its ends.
     pub ends: [String; 2],
-    /// Its latency and its loss rate: "300 ms".
+    /// Its latency and its loss rate, such as "300 ms", or the word for a cut.
     pub text: String,
+    pub is_cut: bool,
 }
 
 /// The ways in which a still differs from a moment of the animation.
@@ -101,6 +102,8 @@ pub struct StillMarks {
     pub link_faults: Vec<LinkFault>,
     /// The indices of the parts of the board that are left out, in ascending order.
     pub blank_parts: Vec<usize>,
+    /// Whether the logs are left out, because all are empty.
+    pub has_blank_logs: bool,
 }
 
 /// The annotations of one step.

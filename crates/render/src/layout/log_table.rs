@@ -11,7 +11,7 @@ use crate::shapes::rect::Rect;
 pub const HEAD_HEIGHT: f64 = 38.0;
 /// The least width of the column with the owners' names.
 const NAME_WIDTH_MIN: f64 = 30.0;
-const CELLS_MIN: usize = 6;
+pub const CELLS_MIN: usize = 6;
 const CELL_PITCH: f64 = 32.0;
 /// A mesh leaves more room than tiers do, so its cells hold five characters.
 const MESH_CELL_PITCH: f64 = 42.0;
@@ -66,7 +66,7 @@ impl LogTable {
         // Names are shortened only if the whole width of the stage is not enough.
         let owner_width =
             owner_width.min((area.width - CELLS_MIN as f64 * cell_pitch - 1.0).floor().max(NAME_WIDTH_MIN));
-        let count = (((room - owner_width) / cell_pitch) as usize).min(view::scene::Shelf::CELLS_MAX);
+        let count = (((room - owner_width) / cell_pitch) as usize).min(spec.log_cells_max());
         let height_max = if beside { area.height } else { area.height * 0.5 };
         if count < CELLS_MIN || height > height_max {
             return None;

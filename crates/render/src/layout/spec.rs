@@ -4,9 +4,10 @@
 use view::Stage;
 use view::geometry::Size;
 use view::layout::Place;
-use view::scene::{Card, Content, Flow, Lesson, NodeKind, Scene, ShelfKind};
+use view::scene::{Card, Content, Flow, Lesson, NodeKind, Scene, Shelf, ShelfKind};
 
 use super::annotations::{StepArrow, StillMarks};
+use super::log_table;
 use super::spacing::Spacing;
 use super::word_room::WordRoom;
 use crate::board::SizeRange;
@@ -38,6 +39,8 @@ pub struct Spec {
     /// If set, it is a still with these arrows.
     pub still_arrows: Option<Vec<ArrowSpec>>,
     pub spacing: Spacing,
+    /// The number of positions that its logs span, if that is fixed.
+    pub log_length: Option<usize>,
 }
 
 /// The facts that decide a node's size.
@@ -184,6 +187,7 @@ impl Spec {
             is_subset: false,
             still_arrows: None,
             spacing: Spacing::TIGHT,
+            log_length: None,
         }
     }
 
@@ -192,12 +196,19 @@ impl Spec {
         let spacing = if width < ROOMY_WIDTH_MIN { Spacing::TIGHT } else { Spacing::ROOMY };
         let arrows = still.planned_arrows.iter().filter_map(|arrow| ArrowSpec::new(stage, arrow));
         let mut spec = Self { still_arrows: Some(arrows.collect()), spacing, ..Self::new(stage, scene) };
+        let first = scene.shelves.iter().map(|shelf| shelf.first).min().unwrap_or(0);
+        spec.log_length = scene.shelves.iter().map(|shelf| (shelf.end() - first) as usize).max();
         for (node, card) in spec.nodes.iter_mut().zip(&scene.cards) {
             let words = WordRoom::of(card, &scene.shelves);
             node.word_room = if spacing == Spacing::ROOMY { words.padded() } else { words.limited() };
             node.is_hidden |= scene.flow != Flow::Mesh && stage.nodes[card.node].is_hidden;
         }
         spec
+    }
+
+    /// The most cells that a log needs room for.
+    pub fn log_cells_max(&self) -> usize {
+        self.log_length.map_or(Shelf::CELLS_MAX, |length| (length + 1).clamp(log_table::CELLS_MIN, Shelf::CELLS_MAX))
     }
 
     /// The arrows, if it is a still.

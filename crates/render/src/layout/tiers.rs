@@ -121,7 +121,7 @@ impl Tiers<'_> {
         let gap = match (self.flow, gated) {
             (Flow::Right, false) => Gap { least: 44.0, wanted: 140.0, most: 260.0 },
             (Flow::Right, true) => Gap { least: 124.0, wanted: 250.0, most: 330.0 },
-            (_, false) => Gap { least: 14.0, wanted: 64.0, most: 130.0 },
+            (_, false) => Gap { least: self.spec.spacing.rows, wanted: 64.0, most: 130.0 },
             (_, true) => Gap { least: 64.0, wanted: 110.0, most: 170.0 },
         };
 
@@ -163,7 +163,7 @@ impl Tiers<'_> {
         if nodes.iter().any(|node| node.queue) {
             sizes.extend(QueueSize::CHOICES.map(Shelves::Queues));
         } else if nodes.iter().any(|node| self.has_shelf(node)) {
-            sizes.extend([Shelf::CELLS_MAX, 9, 6].map(Shelves::Logs));
+            sizes.extend([Shelf::CELLS_MAX, 9, 6].map(|count| Shelves::Logs(count.min(self.spec.log_cells_max()))));
         }
         sizes.push(Shelves::Dropped);
         let fits: &[Fit] = if nodes.iter().any(|node| node.annex.is_some()) { &Fit::CHOICES } else { &[] };

@@ -30,10 +30,10 @@ pub enum Caption {
 }
 
 impl Caption {
-    /// The height that it adds to a picture without headlines, in pixels.
+    /// The height that it and so many headlines add to a picture, in pixels.
     #[must_use]
-    pub fn height(self, width: f64) -> f64 {
-        Header::new(width, 0, self).height
+    pub fn height(self, width: f64, headlines: usize) -> f64 {
+        Header::new(width, headlines, self).height
     }
 }
 

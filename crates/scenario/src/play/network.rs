@@ -82,9 +82,9 @@ impl LinkSet {
         let count = if is_one_link { 1 } else { self.iter().count() };
 
         match count {
+            _ if self.from == self.to => format!("All links are {state}."),
             1 if self.is_one_way => format!("The link from {from} to {to} is {state}."),
             1 => format!("The link between {from} and {to} is {state}."),
-            _ if self.from == self.to => format!("All links are {state}."),
             _ if !self.is_one_way && self.from.len() + self.to.len() == cast.present().count() => {
                 format!("The links of {from} are {state}.")
             }

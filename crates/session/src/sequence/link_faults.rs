@@ -1,39 +1,65 @@
-//! Lists the links that a story has slowed down or made lossy, for a still of the stage.
+//! Lists the faults of links that the stage does not show, for a still.
 
 use lab::narration::commands::percent;
 use render::layout::annotations::LinkFault;
 use sim::{Command, LinkChange, Map, NodeId};
+use view::Stage;
 
 use crate::session::Session;
 
 /// With more faults than this, their marks would hide the picture.
 const FAULTS_MAX: usize = 4;
 
-/// The faults at a session's present moment. The links between sites have labels of their own.
-pub fn link_faults(session: &Session) -> Vec<LinkFault> {
-    let core = session.core();
-    let (commands, _) = core.course(core.position().branch, session.names());
-    let mut changes: Map<(NodeId, NodeId), LinkChange> = Map::new();
-    for stamped in commands.iter().take(session.applied()) {
-        let Command::Link { from, to, change, .. } = stamped.command else { continue };
-        let ends = (from.min(to), from.max(to));
-        if change.resets() {
-            changes.remove(&ends);
-        } else {
-            let known = changes.entry(ends).or_default();
-            known.latency_us = change.latency_us.or(known.latency_us);
-            known.loss_ppm = change.loss_ppm.or(known.loss_ppm);
-        }
-    }
+/// The faults at a session's present moment, which `stage` shows. The links between sites have labels of their own.
+pub fn link_faults(session: &Session, stage: &Stage) -> Vec<LinkFault> {
+    let net = session.core().net();
+    let changes = named_links(session);
+    let is_general = changes.len() > 1 && 2 * changes.len() == stage.nodes.len() * (stage.nodes.len() - 1);
 
     let mut faults = Vec::new();
     for (&(a, b), change) in changes.iter() {
-        let latency = change.latency_us.map(|(low, high)| view::duration(u64::midpoint(low, high)));
-        let loss = change.loss_ppm.filter(|&ppm| ppm > 0).map(|ppm| format!("{} % loss", percent(ppm.into())));
-        let text = latency.into_iter().chain(loss).collect::<Vec<_>>().join(", ");
+        let ends = [a, b].map(|node| session.names().of(node).to_owned());
+        let has_ends = |link: &&view::Link| ends == [link.a, link.b].map(|node| stage.nodes[node].id.as_str());
+        let link = stage.links.iter().find(has_ends);
+        // A fault of the whole network is marked only on the links that are in use.
+        if !net.node_ids().any(|it| it == a)
+            || !net.node_ids().any(|it| it == b)
+            || is_general && !link.is_some_and(|it| stage.shows_link(it))
+        {
+            continue;
+        }
+
+        let is_cut = link.is_none() && !(net.link_up(a, b) && net.link_up(b, a));
+        let text = if is_cut { session.renames().reword("cut") } else { describe(change) };
         if !text.is_empty() {
-            faults.push(LinkFault { ends: [a, b].map(|node| session.names().of(node).to_owned()), text });
+            faults.push(LinkFault { ends, text, is_cut });
         }
     }
     if faults.len() > FAULTS_MAX || !session.sites().is_empty() { Vec::new() } else { faults }
+}
+
+/// Each link that a command has cut or changed so far, with the changes that still hold.
+fn named_links(session: &Session) -> Map<(NodeId, NodeId), LinkChange> {
+    let core = session.core();
+    let (commands, _) = core.course(core.position().branch, session.names());
+    let mut links: Map<(NodeId, NodeId), LinkChange> = Map::new();
+    for stamped in commands.iter().take(session.applied()) {
+        let (Command::Link { from, to, .. } | Command::Cut { from, to, .. }) = stamped.command else { continue };
+        let known = links.entry((from.min(to), from.max(to))).or_default();
+        match stamped.command {
+            Command::Link { change, .. } if change.resets() => *known = change,
+            Command::Link { change, .. } => {
+                known.latency_us = change.latency_us.or(known.latency_us);
+                known.loss_ppm = change.loss_ppm.or(known.loss_ppm);
+            }
+            _ => {}
+        }
+    }
+    links
+}
+
+fn describe(change: &LinkChange) -> String {
+    let latency = change.latency_us.map(|(low, high)| view::duration(u64::midpoint(low, high)));
+    let loss = change.loss_ppm.filter(|&ppm| ppm > 0).map(|ppm| format!("{} % loss", percent(ppm.into())));
+    latency.into_iter().chain(loss).collect::<Vec<_>>().join(", ")
 }

@@ -127,11 +127,13 @@ fn commonest_kinds(sequence: &Sequence) -> Vec<&'static str> {
 /// The marks for a still of the step that begins after the simulation step `base_step`, at a session's present moment.
 #[must_use]
 pub fn still_marks(session: &Session, base_step: u64) -> StillMarks {
+    let stage = session.revealed_stage();
     let arrows = step_arrows::step_arrows(session, base_step);
     StillMarks {
         planned_arrows: arrows.clone(),
         arrows,
-        link_faults: link_faults::link_faults(session),
-        blank_parts: render::annotate::blank_parts(&session.revealed_stage()),
+        link_faults: link_faults::link_faults(session, &stage),
+        blank_parts: render::annotate::blank_parts(&stage),
+        has_blank_logs: render::annotate::has_blank_logs(&stage),
     }
 }

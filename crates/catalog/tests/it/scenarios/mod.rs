@@ -37,6 +37,7 @@ mod roles;
 mod sequence;
 mod sequence_rules;
 mod sites;
+mod still_content;
 mod still_rules;
 mod stills;
 mod stories;

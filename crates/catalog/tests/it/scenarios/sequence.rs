@@ -189,3 +189,12 @@ fn a_change_of_many_links_is_one_remark() {
     assert_in_order(story, &["Each of 6 links loses 30 % of its messages", "All links are healed"]);
     assert!(!sequence(story).description().contains("The link"));
 }
+
+#[test]
+fn a_partition_whose_sides_alternate_gets_a_remark_instead_of_lines() {
+    let description = |sides| {
+        sequence(&format!("raft: A, B, C, D, E\nshow sequence\nelect A\npartition {sides}\nwait 100ms")).description()
+    };
+    assert!(description("A, C, E | B, D").contains("The network splits: A, C, E | B, D"));
+    assert!(!description("A, B, C | D, E").contains("The network splits"));
+}

@@ -10,7 +10,7 @@ use super::compile;
 const STALE_READ: &str = "raft-log: Oslo, Paris, Tokyo\nvariant stale-leader-reads\nelect Oslo\nwrite x=1 to Oslo\n\
                           isolate Oslo\nwait for new leader\nwrite x=2 to leader\nread x from Oslo: From memory.\nwait 2s";
 
-fn play(text: &str, step: Option<u64>) -> (Still, Session) {
+pub fn play(text: &str, step: Option<u64>) -> (Still, Session) {
     let tour = compile(text);
     let still = Still::of_step(&tour, &Plan::of(&tour).unwrap(), step).unwrap();
     let mut session = still.play().unwrap();
@@ -18,12 +18,12 @@ fn play(text: &str, step: Option<u64>) -> (Still, Session) {
     (still, session)
 }
 
-fn draw(text: &str, step: Option<u64>) -> String {
+pub fn draw(text: &str, step: Option<u64>) -> String {
     let (still, session) = play(text, step);
     still.draw(&session, None, Theme::Light, None).unwrap()
 }
 
-fn texts(svg: &str) -> Vec<&str> {
+pub fn texts(svg: &str) -> Vec<&str> {
     svg.split("</text>").filter_map(|part| Some(part.rsplit_once('>')?.1)).collect()
 }
 

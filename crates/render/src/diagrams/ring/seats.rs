@@ -68,8 +68,10 @@ pub fn place(model: &Model<'_>) -> Vec<Seat> {
 
     // Clients keep their corners when a server leaves. An explainer rarely shows them, so its spare servers come first.
     beside.sort_by_key(|&index| stage.nodes[index].small == model.reveal.is_partial());
+    let servers = beside.iter().filter(|&&index| !stage.nodes[index].small);
+    let name_width = servers.map(|&index| Font::SMALL_BOLD.width(stage.name(index))).fold(0.0, f64::max);
     let mut taken: Vec<Rect> = frame.field.into_iter().collect();
-    for (&index, body) in beside.iter().zip(corners(frame, beside.len()).into_iter().cycle()) {
+    for (&index, body) in beside.iter().zip(corners(frame, beside.len(), name_width).into_iter().cycle()) {
         seats[index].body = body;
         taken.push(body);
     }
@@ -127,11 +129,11 @@ fn snapped(center: Point, size: Size) -> Rect {
     Rect::around(Point::new(center.x.round(), center.y.round()), size.width, size.height)
 }
 
-/// Places for `count` nodes beside the ring, the farthest from it first.
-pub fn corners(frame: &Frame, count: usize) -> Vec<Rect> {
+/// Places for `count` nodes beside the ring, the farthest from it first. Where there is room, each fits a name of this width.
+pub fn corners(frame: &Frame, count: usize, name_width: f64) -> Vec<Rect> {
     let is_roomy = frame.radius >= 70.0 && frame.area.width >= 340.0;
     let size = match count {
-        ..=WIDE_CORNERS_MAX if is_roomy => Size::new(50.0, 40.0),
+        ..=WIDE_CORNERS_MAX if is_roomy => Size::new((name_width + 8.0).clamp(50.0, 84.0), 40.0),
         ..=WIDE_CORNERS_MAX => Size::new(42.0, 24.0),
         _ => Size::new(26.0, 24.0),
     };

@@ -119,7 +119,7 @@ pub fn place(model: &Model<'_>) -> (Vec<Disc>, Vec<Rect>) {
     }
     // Clients keep their corners when a server leaves.
     beside.sort_by_key(|&node| !stage.nodes[node].small);
-    for (&node, body) in beside.iter().zip(seats::corners(frame, beside.len()).into_iter().cycle()) {
+    for (&node, body) in beside.iter().zip(seats::corners(frame, beside.len(), 0.0).into_iter().cycle()) {
         bodies[node] = body;
     }
 

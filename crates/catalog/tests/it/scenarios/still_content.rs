@@ -1,0 +1,70 @@
+//! What a still adds to the stage, and what it leaves out.
+
+use render::layout::annotations::StillMarks;
+
+use super::captions;
+use super::stills::{draw, play, texts};
+
+const ELECTED: &str = "raft: A, B, C\nelect A\n";
+
+fn shows(story: &str, text: &str) -> bool {
+    texts(&draw(story, None)).contains(&text)
+}
+
+fn marks(story: &str) -> StillMarks {
+    play(story, None).1.reveal().annotations.still.clone().unwrap()
+}
+
+#[test]
+fn a_slow_link_has_its_latency_until_it_heals() {
+    let slow = format!("{ELECTED}slow A - B 200ms\n");
+    assert!(shows(&slow, "200 ms"));
+    assert!(!shows(&format!("{slow}heal"), "200 ms"));
+}
+
+#[test]
+fn the_machine_of_a_one_machine_lab_shows_only_with_a_fault() {
+    assert!(!shows("race\nwait 10ms", "Process"));
+    assert!(shows("race\ncrash Process", "Process") && shows("race\ncrash Process", "Crashed"));
+}
+
+#[test]
+fn logs_are_left_out_until_one_has_an_entry() {
+    assert!(marks("raft-log: A, B, C\ncrash A").has_blank_logs);
+    assert!(!marks("raft-log: A, B, C\nelect A\nwrite x=1 to A").has_blank_logs);
+}
+
+#[test]
+fn a_chart_is_left_out_until_it_has_data() {
+    let blank_count = |story| marks(story).blank_parts.len();
+    assert!(blank_count("true-time\nwait 1ms") > 0);
+    assert_eq!(blank_count(catalog::starter_story("true-time").unwrap()), 0);
+}
+
+#[test]
+fn a_line_without_effect_is_drawn_while_its_reason_holds() {
+    let story = "raft-log: A, B, C\nelect A\npause B for 100ms\npause B";
+    assert!(shows(story, "Nothing changes: B is already paused.") && shows(story, "Paused"));
+}
+
+#[test]
+fn a_caption_keeps_its_direction_after_a_name_in_another_script() {
+    let caption = |line| captions(&format!("raft: דוד, B, C\n{line}")).remove(0);
+    assert_eq!(caption("elect דוד: דוד wins."), "\u{200e}דוד wins.");
+    assert_eq!(caption("elect B: B ניצח בבחירות."), "\u{200f}B ניצח בבחירות.");
+    assert_eq!(caption("elect B: B wins."), "B wins.");
+}
+
+#[test]
+fn a_fault_of_all_links_is_called_that() {
+    for nodes in ["A, B", "A, B, C"] {
+        let caption = captions(&format!("gossip: {nodes}\ndrop 30% of messages")).remove(0);
+        assert!(caption.starts_with("All links are"), "{caption}");
+    }
+}
+
+#[test]
+fn a_cache_names_the_key_of_a_write_once() {
+    let svg = draw("cache\nwrite x=1", None);
+    assert!(texts(&svg).contains(&"x=1") && !svg.contains("x x=1"), "{:?}", texts(&svg));
+}
