@@ -1,4 +1,6 @@
 //! Detects the format of a history and splits it into entries.
+//!
+//! In a log, the checker's report is skipped. It is everything after the last line with a logger or a log level.
 
 use serde_json::{Value, json};
 

@@ -8,6 +8,8 @@
 //!
 //! Fault injectors are skipped. Line order defines event order; `time` and `index` are only checked for
 //! consistency with it.
+//!
+//! Bytes that are not valid text are an error only in an operation's key or value.
 
 mod analyzed;
 mod edn;

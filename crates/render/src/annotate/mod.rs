@@ -2,6 +2,8 @@
 //!
 //! A highlight is a translucent veil over the whole picture, with its subjects drawn again on top. A note takes the nearest place
 //! that `free_space` finds. `stage` and `diagram` locate the subjects in those two kinds of picture.
+//!
+//! In a full picture, a note goes below. A highlight leaves out the messages between dimmed nodes.
 
 mod arrows;
 mod cone;

@@ -2,6 +2,9 @@
 //!
 //! It starts from an ordinary plan, which gives the nodes their sizes, and the others their seats. If the places leave too
 //! little room, it starts again from the plan for a smaller area, whose nodes are smaller.
+//!
+//! A node at the edge moves in until it fits. During a partition the places stay if straight borders can divide the sides, or if all
+//! sides but one have a single node. Otherwise each side moves into a box of its own until the network heals.
 
 use view::geometry::Point;
 use view::layout::Place;

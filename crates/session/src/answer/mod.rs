@@ -9,6 +9,8 @@
 //!
 //! A result holds in the moment that is shown, began after the move, and is missing from the twin. Any other trouble belongs to the
 //! status. Looking ahead only decides what is worth saying. A sentence is built from the facts of the moment that is shown.
+//!
+//! Among results, lost data comes first, then service, then roles, then a headline.
 
 mod by_hand;
 mod effects;

@@ -6,6 +6,8 @@
 //! `netsplit open` turns the folder of a test into one JSON file, from which this module makes a lab that is in no
 //! catalog. Its oracle repeats the recorded verdict, so the stage, timeline and panes need no code for it. A session
 //! refuses to change such a run.
+//!
+//! A request that is forwarded during a partition is drawn as coming from its client.
 
 mod lab;
 mod oracle;

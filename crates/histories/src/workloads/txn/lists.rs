@@ -1,4 +1,6 @@
 //! The dependencies of list-append transactions. The longest read of a key gives the order of its appends.
+//!
+//! If reads disagree and several are equally long, the first one gives the order.
 
 use super::fan_out;
 use super::graph::{Graph, Reason};

@@ -1,4 +1,7 @@
 //! Lays out and draws a sequence diagram. `layout` gives every row its place once, so nothing moves while the diagram grows.
+//!
+//! Clients come first. A reply is dashed, and a lost message ends in a cross. A band shows a role, a lock or a status, a chip a value
+//! that changes, and a bar a client's request.
 
 mod draw;
 mod layout;

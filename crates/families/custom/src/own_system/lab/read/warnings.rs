@@ -1,4 +1,7 @@
 //! Finds the settings of a valid file that have no effect, or are likely to mislead.
+//!
+//! Health checks get a warning if they take longer than their timeout. They also get one if they take a tenth of the workers or rate
+//! limit of their server, or of the workers of a server on their route.
 
 use view::duration;
 
