@@ -3,6 +3,8 @@
 //! A highlight is a translucent veil over the whole picture, with its subjects drawn again on top. A note takes the nearest place
 //! that `free_space` finds. `stage` and `diagram` locate the subjects in those two kinds of picture.
 //!
+//! In a full picture, a note goes below. A highlight leaves out the messages between dimmed nodes.
+//!
 //! For a still, `trim` removes traffic and spare room, `arrows` draws the step's messages and the faults of links, and `clutter` rates the result.
 
 mod arrows;
