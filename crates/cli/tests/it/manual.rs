@@ -36,22 +36,64 @@ fn assert_file(file: &str, text: &str) {
     assert!(fs::read_to_string(path).unwrap_or_default() == text, "{file} is stale; run {UPDATE}");
 }
 
-fn section(Help { usage, notes, examples, .. }: &Help) -> String {
-    format!("```text\n{usage}\n```\n\n{notes}\n```sh\n{examples}```\n")
+/// The reference describes an option once if so many commands have it, with the same description.
+const SHARING_COMMANDS_MIN: usize = 4;
+
+/// A row of a help text without its alignment.
+fn unaligned(row: &str) -> String {
+    row.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// The rows of the options that several commands have.
+fn shared_options(helps: &[Help]) -> Vec<String> {
+    let rows: Vec<String> = helps.iter().flat_map(|help| help.usage.lines().map(unaligned)).collect();
+    let mut shared = Vec::new();
+    for row in rows.iter().filter(|row| row.starts_with("--")) {
+        if rows.iter().filter(|&other| other == row).count() >= SHARING_COMMANDS_MIN && !shared.contains(row) {
+            shared.push(row.clone());
+        }
+    }
+    shared
+}
+
+fn notes_and_examples(Help { notes, examples, .. }: &Help) -> String {
+    format!("{notes}\n```sh\n{examples}```\n")
+}
+
+fn command_section(name: &str, help: &Help, shared: &[String]) -> String {
+    let rows = help.usage.lines().filter(|row| !row.contains("-h, --help"));
+    let (common, own): (Vec<&str>, Vec<&str>) = rows.partition(|row| shared.contains(&unaligned(row)));
+    let usage = own.join("\n");
+    let usage = usage.trim_end_matches("Options:").trim_end();
+
+    let mut text = format!("\n## {name}\n\n{}.\n\n```text\n{usage}\n```\n\n", help.summary);
+    if !common.is_empty() {
+        let names = code_list(common.iter().filter_map(|row| row.split_whitespace().next()));
+        text += &format!("[Shared options](#shared-options): {names}\n\n");
+    }
+    text + &notes_and_examples(help)
 }
 
 #[test]
 fn the_cli_reference_is_current() {
-    let links: Vec<String> = commands().iter().map(|name| format!("[`{name}`](#{name})")).collect();
+    let names = commands();
+    let helps: Vec<Help> = names.iter().map(|name| Help::of(name)).collect();
+    let shared = shared_options(&helps);
+
+    let links: Vec<String> = names.iter().map(|name| format!("[`{name}`](#{name})")).collect();
     let mut text = format!(
-        "# Command line\n\n`netsplit` runs [the labs](LABS.md) without a browser. This page is the text of `netsplit help` and \
-         `netsplit help COMMAND`.\n\n{}\n\n{}",
+        "# Command line\n\n`netsplit` runs [the labs](LABS.md) without a browser. This page has the text of `netsplit help` and \
+         `netsplit help COMMAND`. `netsplit --version` prints the version.\n\n{}\n\n{}\n## Shared options\n\n",
         links.join(" · "),
-        section(&Help::of(""))
+        notes_and_examples(&Help::of(""))
     );
-    for name in commands() {
-        let help = Help::of(&name);
-        text += &format!("\n## {name}\n\n{}.\n\n{}", help.summary, section(&help));
+    for row in &shared {
+        // The description follows the option's name and value.
+        let (start, _) = row.match_indices(' ').find(|(at, _)| !row[at + 1..].starts_with('<')).unwrap();
+        text += &format!("- `{}`:{}\n", &row[..start], &row[start..]);
+    }
+    for (name, help) in names.iter().zip(&helps) {
+        text += &command_section(name, help, &shared);
     }
     assert_current("docs/CLI.md", &text);
 }
