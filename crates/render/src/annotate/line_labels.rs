@@ -27,8 +27,9 @@ const LEADER_GAP_MIN: f64 = 7.0;
 const AMBIGUITY_MARGIN: f64 = 5.0;
 /// The cost of an ambiguous label, in units of distance.
 pub const MISLEADING_COST: f64 = 60.0;
-/// The cost of a label that covers a link without an arrow, or the border of a partition.
+/// The cost of a label that covers a link without an arrow, and of one that covers the border of a partition.
 const LINE_COST: f64 = 15.0;
+const BORDER_COST: f64 = 35.0;
 
 /// A line and the rows of its label.
 pub struct LabeledLine {
@@ -43,6 +44,7 @@ pub struct LabelSpace {
     pub taken: Vec<Rect>,
     /// Points on the lines that a label should not cover.
     pub avoided: Vec<Point>,
+    borders: Vec<Point>,
 }
 
 impl LabelSpace {
@@ -64,7 +66,8 @@ impl LabelSpace {
         }
 
         let borders = layout.plan.regions.iter().flat_map(|regions| &regions.borders);
-        Self { bounds: layout.plan.bounds, taken, avoided: borders.flat_map(|border| points_on(border)).collect() }
+        let borders = borders.flat_map(|border| points_on(border)).collect();
+        Self { bounds: layout.plan.bounds, taken, avoided: Vec::new(), borders }
     }
 
     /// The best free place for a line's label, and its cost. `arrows` are the lines that it could be taken for.
@@ -112,6 +115,9 @@ impl LabelSpace {
         }
         if self.avoided.iter().any(|&point| rect.contains(point)) {
             cost += LINE_COST;
+        }
+        if self.borders.iter().any(|&point| rect.distance(point) < 3.0) {
+            cost += BORDER_COST;
         }
         Some(cost)
     }

@@ -1,6 +1,6 @@
 //! Removes what a still has no use for: traffic, and the room that a running lab keeps for later.
 
-use view::scene::{Arrangement, BoardPart, Cell, CellState, Content, Graph, Lesson, Scene, ShelfKind, Tile};
+use view::scene::{Arrangement, BoardPart, Cell, CellState, Content, Graph, Headline, Lesson, Scene, Tile};
 use view::{Condition, Stage};
 
 use crate::layout::annotations::{Annotations, StepArrow};
@@ -12,14 +12,32 @@ pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
 
     scene.moves.clear();
     scene.callout = None;
+    for wire in &mut scene.wires {
+        let ends = [wire.from, wire.to].map(|node| &stage.nodes[node].id);
+        if let Some(gate) = &mut wire.gate
+            && still.arrows.iter().any(|arrow| [&arrow.from, &arrow.to] == ends)
+        {
+            gate.bounce = None;
+        }
+    }
     for card in &mut scene.cards {
         card.outcomes.take_if(|outcomes| outcomes.is_empty());
     }
     for part in &mut scene.board {
-        remove_spare_rows(&mut part.content);
+        if let Content::Ranges(ranges) = &mut part.content {
+            ranges.has_no_lookups = ranges.probe.is_none();
+        }
+        // A blank part stays in a panel if another panel fills it. Without its rows, it would be a bare title.
+        if !is_blank(part) {
+            remove_spare_rows(&mut part.content);
+        }
     }
-    if still.has_blank_logs {
-        scene.shelves.retain(|shelf| shelf.kind != ShelfKind::Log);
+    if let Some(value) = still.general_loss.clone() {
+        let label = stage.renames.text("Loss on all links").into();
+        scene.headlines.insert(0, Headline { label, value, warning: true, ..Headline::default() });
+    }
+    if still.has_blank_shelves {
+        scene.shelves.clear();
     }
     for &index in still.blank_parts.iter().rev() {
         remove_part(scene, index);
@@ -43,11 +61,11 @@ pub fn blank_parts(stage: &Stage) -> Vec<usize> {
     (0..board.len()).filter(|&index| is_blank(&board[index])).collect()
 }
 
-/// Whether no log has an entry.
+/// Whether no log or queue has an entry.
 #[must_use]
-pub fn has_blank_logs(stage: &Stage) -> bool {
+pub fn has_blank_shelves(stage: &Stage) -> bool {
     let mut shelves = stage.scene.iter().flat_map(|scene| &scene.shelves);
-    shelves.all(|shelf| shelf.kind != ShelfKind::Log || shelf.end() == shelf.first)
+    shelves.all(|shelf| shelf.cells.is_empty())
 }
 
 fn is_blank(part: &BoardPart) -> bool {

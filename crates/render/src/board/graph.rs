@@ -90,7 +90,12 @@ impl<'a> GraphPicture<'a> {
         // In a ring, arrows run inside the tiles between their ends.
         let inward = if self.graph.arrangement == Arrangement::Ring { 0.8 } else { 0.0 };
         let aim = |other: &Rect| shapes::along(&[other.center(), self.body.center()], inward);
-        let (start, end) = (edge(from.grown(inward * 8.0), aim(to)), edge(to.grown(2.0 + inward * 6.0), aim(from)));
+        let start = edge(from.grown(inward * 8.0), aim(to));
+        let mut end = edge(to.grown(2.0 + inward * 6.0), aim(from));
+        // A shallow arrow would vanish behind the neighbor of its target.
+        if from.bottom() < to.y && self.tiles.iter().any(|tile| tile != to && tile.grown(2.0).contains(end)) {
+            end = Point::new(to.center().x, to.y - 2.0);
+        }
 
         let (color, weight) = match arrow.state {
             CellState::AtRisk | CellState::Lost => (Color::Fault, 3.0),

@@ -80,12 +80,22 @@ impl<'a> LanesPicture<'a> {
 
         let width = Font::SMALL.width(&span.text);
         if width > 0.0 && width + 4.0 <= rect.width && rect.height >= TEXT_HEIGHT {
+            let center = self.text_center(rect, width);
             if is_hatched {
-                out.rect(Rect::around(rect.center(), width + 4.0, TEXT_HEIGHT), 3.0, fill(ground));
+                out.rect(Rect::around(center, width + 4.0, TEXT_HEIGHT), 3.0, fill(ground));
             }
             let ink = if edge == Color::Fault { edge } else { Color::Ink };
-            out.text(rect.center(), &span.text, Font::SMALL, Anchor::Middle, ink);
+            out.text(center, &span.text, Font::SMALL, Anchor::Middle, ink);
         }
+    }
+
+    /// The middle of a bar, or of its longer side if the marker's line would cross a text of this width.
+    fn text_center(&self, bar: Rect, width: f64) -> Point {
+        let middle = bar.center();
+        let Some(x) = self.lanes.marker.as_ref().map(|marker| self.x(marker.at as f64)) else { return middle };
+        let (from, until) = if x < middle.x { (x, bar.right()) } else { (bar.x, x) };
+        let is_crossed = (x - middle.x).abs() < width / 2.0 + 2.0;
+        if is_crossed && until - from >= width + 4.0 { Point::new(from.midpoint(until), middle.y) } else { middle }
     }
 
     fn axis_y(&self) -> f64 {

@@ -24,7 +24,8 @@ const HOT_LOAD: u32 = 700;
 const KEY_MAX: u32 = 1_000;
 
 fn head_height(ranges: &Ranges) -> f64 {
-    PROBE_HEIGHT + if ranges.heat.is_empty() { 0.0 } else { HEAT_HEIGHT }
+    let probe = if ranges.has_no_lookups { 0.0 } else { PROBE_HEIGHT };
+    probe + if ranges.heat.is_empty() { 0.0 } else { HEAT_HEIGHT }
 }
 
 pub fn size(ranges: &Ranges) -> SizeRange {
@@ -59,7 +60,7 @@ impl<'a> RangesPicture<'a> {
         Rect::new(self.x(low) + 0.5, top, (self.x(high) - self.x(low) - 1.0).max(2.0), self.pitch - 4.0)
     }
 
-    /// Draws a bar with its middle text if that fits, and with its keys if they fit too.
+    /// Draws a bar with its middle text if that fits, and with its keys, or the first one, if they fit too.
     fn bar(&self, out: &mut Drawing, row: usize, bar: &Bar) {
         // A bar that can be dragged stays the same bar while its ends move.
         let out = &mut match &bar.drag {
@@ -77,6 +78,9 @@ impl<'a> RangesPicture<'a> {
             out.text(Point::new(rect.right() - 7.0, rect.center().y), &bar.high.0, Font::SMALL, Anchor::End, ink);
         } else if bar.state == CellState::Done && text.is_empty() {
             cell::check_mark(out, rect, ink);
+        } else if bar.text.is_empty() && !bar.low.0.is_empty() && Font::SMALL.width(&bar.low.0) + 20.0 <= rect.width {
+            let start = Point::new(rect.x + 7.0, rect.center().y);
+            out.text(start, &format!("{} –", bar.low.0), Font::SMALL, Anchor::Start, ink);
         }
     }
 

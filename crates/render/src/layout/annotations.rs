@@ -100,10 +100,12 @@ pub struct StillMarks {
     /// The arrows that the layout keeps room for. Those of all panels give each the same layout.
     pub planned_arrows: Vec<StepArrow>,
     pub link_faults: Vec<LinkFault>,
+    /// The loss rate of all links, which gets a headline in place of a mark on each.
+    pub general_loss: Option<String>,
     /// The indices of the parts of the board that are left out, in ascending order.
     pub blank_parts: Vec<usize>,
-    /// Whether the logs are left out, because all are empty.
-    pub has_blank_logs: bool,
+    /// Whether the logs and queues are left out, because all are empty.
+    pub has_blank_shelves: bool,
 }
 
 /// The annotations of one step.

@@ -51,6 +51,10 @@ impl GateSeat {
         Self { ends: (from, to), switch: Rect::around(center, SWITCH.width, SWITCH.height), text: None }
     }
 
+    fn spans_sides(&self, plan: &Plan) -> bool {
+        plan.seats[self.ends.0].area != plan.seats[self.ends.1].area
+    }
+
     /// Whether it is on the link between two nodes, in either direction.
     pub fn joins(&self, a: usize, b: usize) -> bool {
         self.ends == (a, b) || self.ends == (b, a)
@@ -63,11 +67,18 @@ pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
     let mut taken: Vec<Rect> = plan.seats.iter().flat_map(Seat::rooms).collect();
     for gate in &mut gates {
         // No room is reserved for a gate between two sides.
-        if plan.seats[gate.ends.0].area != plan.seats[gate.ends.1].area {
+        if gate.spans_sides(plan) {
             let wanted = gate.switch.center();
-            let places = gate.switch.positions_in(plan.nodes_area, 8.0);
-            let free = places.filter(|rect| rect.is_clear_of(&taken));
-            gate.switch = free.min_by_key(|rect| rect.center().distance(wanted) as u32).unwrap_or(gate.switch);
+            let nearest_in = |area: Rect| {
+                let free = gate.switch.positions_in(area, 8.0).filter(|rect| rect.grown(2.0).is_clear_of(&taken));
+                free.min_by_key(|rect| rect.center().distance(wanted) as u32)
+            };
+            // It belongs to its source, and would bridge the partition on the border.
+            let source = plan.seats[gate.ends.0].body.center();
+            let boxes = plan.regions.iter().flat_map(|regions| &regions.boxes);
+            let inside =
+                boxes.filter(|(_, rect)| rect.contains(source)).find_map(|(_, rect)| nearest_in(rect.grown(-12.0)));
+            gate.switch = inside.or_else(|| nearest_in(plan.nodes_area)).unwrap_or(gate.switch);
         }
         taken.push(gate.switch);
     }
@@ -76,14 +87,21 @@ pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
         let Point { x, y } = gate.switch.center();
         // The link comes from its source's side of the switch.
         let toward_source = plan.seats[gate.ends.0].body.center() - gate.switch.center();
-        let offset = if plan.flow == Flow::Down { toward_source.x } else { toward_source.y };
+        let is_upright = if gate.spans_sides(plan) {
+            toward_source.y.abs() > toward_source.x.abs()
+        } else {
+            plan.flow == Flow::Down
+        };
+        let offset = if is_upright { toward_source.x } else { toward_source.y };
         let away = if offset > SWITCH.height { -1.0 } else { 1.0 };
         let mut places = [GATE_TEXT, GATE_WORD].into_iter().flat_map(|Size { width, height }| {
             let (aside, below) = ((SWITCH.width + width) / 2.0 + 2.0, (SWITCH.height + height) / 2.0 + 2.0);
-            let (dx, dy) = if plan.flow == Flow::Down { (aside, 0.0) } else { (0.0, below) };
+            let (dx, dy) = if is_upright { (aside, 0.0) } else { (0.0, below) };
             [away, -away].map(|side| Rect::around(Point::new(x + side * dx, y + side * dy), width, height))
         });
-        let is_free = |rect: &Rect| plan.bounds.encloses(rect) && rect.is_clear_of(&taken);
+        let is_on_border =
+            |rect: &Rect| plan.regions.iter().flat_map(|it| &it.borders).any(|&it| rect.is_crossed_by(it));
+        let is_free = |rect: &Rect| plan.bounds.encloses(rect) && rect.is_clear_of(&taken) && !is_on_border(rect);
         gate.text = places.find(is_free);
         taken.extend(gate.text);
     }

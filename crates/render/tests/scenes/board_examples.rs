@@ -95,7 +95,7 @@ fn levels() -> Stage {
         row("Level 2", deepest, Verdict::Good, "found"),
     ];
     let probe = Some(("get mango".into(), 480));
-    let ranges = Ranges { rows, label_chars: 8, result_chars: 14, probe, heat: Vec::new() };
+    let ranges = Ranges { rows, label_chars: 8, result_chars: 14, probe, ..Ranges::default() };
     let leased = CellState::Leased { from_us: 0, until_us: 1_000 };
     let cells = vec![Cell::new("pear", None), Cell::new("fig", Some(2)).state(leased)];
     let log = Strip { label: "WAL".into(), cells, capacity: Some(6), ..Strip::default() };

@@ -10,27 +10,37 @@ use crate::session::Session;
 /// With more faults than this, their marks would hide the picture.
 const FAULTS_MAX: usize = 4;
 
-/// The faults at a session's present moment, which `stage` shows. The links between sites have labels of their own.
+/// The loss rate that all links have at a session's present moment, such as "30 %".
+pub fn general_loss(session: &Session) -> Option<String> {
+    general_loss_ppm(session, &named_links(session)).map(|ppm| format!("{} %", percent(ppm.into())))
+}
+
+fn general_loss_ppm(session: &Session, changes: &Map<(NodeId, NodeId), LinkChange>) -> Option<u32> {
+    let nodes: Vec<NodeId> = session.core().net().node_ids().collect();
+    let loss_ppm = |a: NodeId, b: NodeId| changes.get(&(a.min(b), a.max(b)))?.loss_ppm.filter(|&ppm| ppm > 0);
+    let [first, second, _, ..] = nodes[..] else { return None };
+    let ppm = loss_ppm(first, second)?;
+    nodes.iter().all(|&a| nodes.iter().all(|&b| a == b || loss_ppm(a, b) == Some(ppm))).then_some(ppm)
+}
+
+/// The faults of single links at a session's present moment, which `stage` shows. The links between sites have labels of their own.
 pub fn link_faults(session: &Session, stage: &Stage) -> Vec<LinkFault> {
     let net = session.core().net();
     let changes = named_links(session);
-    let is_general = changes.len() > 1 && 2 * changes.len() == stage.nodes.len() * (stage.nodes.len() - 1);
+    let general_loss_ppm = general_loss_ppm(session, &changes);
 
     let mut faults = Vec::new();
     for (&(a, b), change) in changes.iter() {
         let ends = [a, b].map(|node| session.names().of(node).to_owned());
         let has_ends = |link: &&view::Link| ends == [link.a, link.b].map(|node| stage.nodes[node].id.as_str());
         let link = stage.links.iter().find(has_ends);
-        // A fault of the whole network is marked only on the links that are in use.
-        if !net.node_ids().any(|it| it == a)
-            || !net.node_ids().any(|it| it == b)
-            || is_general && !link.is_some_and(|it| stage.shows_link(it))
-        {
+        if !net.node_ids().any(|it| it == a) || !net.node_ids().any(|it| it == b) {
             continue;
         }
 
         let is_cut = link.is_none() && !(net.link_up(a, b) && net.link_up(b, a));
-        let text = if is_cut { session.renames().reword("cut") } else { describe(change) };
+        let own = LinkChange { loss_ppm: change.loss_ppm.filter(|_| general_loss_ppm.is_none()), ..*change };
+        let text = if is_cut { session.renames().reword("cut") } else { describe(&own) };
         if !text.is_empty() {
             faults.push(LinkFault { ends, text, is_cut });
         }

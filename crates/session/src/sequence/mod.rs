@@ -133,7 +133,8 @@ pub fn still_marks(session: &Session, base_step: u64) -> StillMarks {
         planned_arrows: arrows.clone(),
         arrows,
         link_faults: link_faults::link_faults(session, &stage),
+        general_loss: link_faults::general_loss(session),
         blank_parts: render::annotate::blank_parts(&stage),
-        has_blank_logs: render::annotate::has_blank_logs(&stage),
+        has_blank_shelves: render::annotate::has_blank_shelves(&stage),
     }
 }

@@ -48,19 +48,28 @@ pub fn step_arrows(session: &Session, base_step: u64) -> Vec<StepArrow> {
     }
 
     // A step that sends nothing shows the earlier messages that it receives, or that still wait.
-    let mut arrows = merged(trace, if own.is_empty() { &earlier } else { &own });
-    arrows.retain(|arrow| !(reveal.annotations.dims(&arrow.from) && reveal.annotations.dims(&arrow.to)));
-    let label_count: usize = arrows.iter().map(|arrow| arrow.labels.len()).sum();
-    if arrows.len() > ARROWS_MAX
-        || label_count > ALL_LABELS_MAX
-        || arrows.iter().any(|arrow| arrow.labels.len() > LABELS_MAX)
-    {
-        return Vec::new();
-    }
+    let all = if own.is_empty() { earlier } else { own };
+    // A busy step shows only what follows from its own requests.
+    let mut requested = all.clone();
+    requested.retain(|&index| requests[trace.messages[index].sent].is_some_and(|request| request.began > 0));
+
+    let arrows_of = |messages: Vec<usize>| {
+        let mut arrows = merged(trace, &messages);
+        arrows.retain(|arrow| !(reveal.annotations.dims(&arrow.from) && reveal.annotations.dims(&arrow.to)));
+        arrows
+    };
+    let mut arrows = [all, requested].into_iter().map(arrows_of).find(|it| is_readable(it)).unwrap_or_default();
     if !reveal.shows(Part::Labels) {
         arrows.iter_mut().for_each(|arrow| arrow.labels.clear());
     }
     arrows
+}
+
+fn is_readable(arrows: &[StepArrow]) -> bool {
+    let label_counts = arrows.iter().map(|arrow| arrow.labels.len());
+    arrows.len() <= ARROWS_MAX
+        && label_counts.clone().sum::<usize>() <= ALL_LABELS_MAX
+        && label_counts.max() <= Some(LABELS_MAX)
 }
 
 /// Joins the messages of each direction, and counts the equal ones.

@@ -30,15 +30,23 @@ fn the_machine_of_a_one_machine_lab_shows_only_with_a_fault() {
 
 #[test]
 fn logs_are_left_out_until_one_has_an_entry() {
-    assert!(marks("raft-log: A, B, C\ncrash A").has_blank_logs);
-    assert!(!marks("raft-log: A, B, C\nelect A\nwrite x=1 to A").has_blank_logs);
+    assert!(marks("raft-log: A, B, C\ncrash A").has_blank_shelves);
+    assert!(!marks("raft-log: A, B, C\nelect A\nwrite x=1 to A").has_blank_shelves);
 }
 
 #[test]
 fn a_chart_is_left_out_until_it_has_data() {
-    let blank_count = |story| marks(story).blank_parts.len();
-    assert!(blank_count("true-time\nwait 1ms") > 0);
-    assert_eq!(blank_count(catalog::starter_story("true-time").unwrap()), 0);
+    let has_tree = |story| draw(story, None).contains("Merge tree");
+    assert!(has_tree("assembly\nProcess run"));
+    assert!(!has_tree("assembly\ncrash Process"));
+}
+
+#[test]
+fn a_loss_on_all_links_is_one_headline() {
+    let lossy = format!("{ELECTED}drop 30% of messages");
+    assert!(shows(&lossy, "Loss on all links") && shows(&lossy, "30 %") && !shows(&lossy, "30 % loss"));
+    let one_link = format!("{lossy} on A - B");
+    assert!(!shows(&one_link, "Loss on all links") && shows(&one_link, "30 % loss"));
 }
 
 #[test]

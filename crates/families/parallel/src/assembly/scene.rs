@@ -139,7 +139,11 @@ impl AssemblyScene {
             let time = duration(longest_us[level]).replace(' ', "\u{a0}");
             row.result = Some((Verdict::Neutral, format!("{time}, {} busy", row.bars.len())));
         }
-        let title = format!("Merge tree: {pieces} piece{} left", if pieces == 1 { "" } else { "s" });
+        let title = match pieces {
+            _ if tasks.is_empty() => "Merge tree: no job".to_owned(),
+            1 => "Merge tree: 1 piece left".to_owned(),
+            _ => format!("Merge tree: {pieces} pieces left"),
+        };
         BoardPart::new(title, Content::Ranges(Ranges { rows, label_chars: 9, result_chars: 14, ..Ranges::default() }))
     }
 

@@ -89,6 +89,9 @@ pub struct Ranges {
     pub result_chars: usize,
     /// The lookup's label and position. Its line goes down to the last row that has a result.
     pub probe: Option<(String, u32)>,
+    /// Whether to keep no room for a lookup's label. Fixed.
+    #[serde(skip)]
+    pub has_no_lookups: bool,
     /// The load on equal slices of the key space, each from 0 to 1,000, drawn above the rows. Whether there are any
     /// slices is fixed.
     pub heat: Vec<u32>,

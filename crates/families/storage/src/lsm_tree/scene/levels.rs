@@ -115,7 +115,7 @@ impl<'a> Levels<'a> {
             rows[RUN_ROWS] = self.overflow_row();
         }
         let probe = self.scene.lookup.as_ref().map(|lookup| (format!("get {}", lookup.key), position(lookup.key)));
-        Ranges { rows, label_chars: 9, result_chars: 19, probe, heat: Vec::new() }
+        Ranges { rows, label_chars: 9, result_chars: 19, probe, ..Ranges::default() }
     }
 
     /// The memtable's entries that are drawn, with their positions. A lookup's line needs each key at its true position.
