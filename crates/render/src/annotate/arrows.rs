@@ -4,6 +4,7 @@ use view::geometry::{Point, evenly_spaced, stroke_length};
 use view::lens::sequence::Fate;
 use view::{Condition, Link, Stage, shapes};
 
+use super::arrow_ends;
 use super::line_labels::{LabelSpace, LabeledLine, MISLEADING_COST};
 use crate::draw;
 use crate::layout::Layout;
@@ -18,11 +19,13 @@ use crate::shapes::rect::Rect;
 const AMBER_HUE: u32 = 1;
 const HEAD_LENGTH: f64 = 9.0;
 /// The distance of two opposite arrows from their link.
-const LANE_OFFSET: f64 = 6.0;
+const LANE_OFFSET: f64 = 7.0;
 /// The distance between the points of an arrow.
 const PITCH: f64 = 4.0;
 /// The number of points by which an arrow ends before its receiver, if it is in flight or lost on an intact link.
 const SHORTFALL: usize = 5;
+/// The distance between a partition's border and the cross of a message that it stops.
+const BORDER_GAP: f64 = 13.0;
 /// The most that a label may cost if a neighbor has the same one.
 const REPEAT_COST_MAX: f64 = 25.0;
 
@@ -41,6 +44,7 @@ pub fn draw(still: &StillMarks, stage: &Stage, layout: &Layout) -> Overlay {
     }
     let mut routed: Vec<Routed<'_>> =
         still.arrows.iter().filter_map(|arrow| route(arrow, &still.arrows, stage, layout)).collect();
+    spread_ends(&mut routed, stage, layout);
     let mut overlay = draw_routed(&routed, &still.link_faults, stage, layout);
     if overlay.clear_count < routed.len() {
         // An earlier label may have taken the only good place of a later one.
@@ -54,6 +58,18 @@ pub fn draw(still: &StillMarks, stage: &Stage, layout: &Layout) -> Overlay {
         return draw_routed(&[], &still.link_faults, stage, layout);
     }
     overlay
+}
+
+fn spread_ends(routed: &mut [Routed<'_>], stage: &Stage, layout: &Layout) {
+    let mut lines: Vec<Vec<Point>> = routed.iter_mut().map(|it| std::mem::take(&mut it.line.points)).collect();
+    for seat in stage.shown_nodes().map(|node| &layout.plan.seats[node]).filter(|seat| seat.detail.has_corners()) {
+        for card in seat.frame().into_iter().chain([seat.body]) {
+            arrow_ends::spread(&mut lines, card);
+        }
+    }
+    for (arrow, line) in routed.iter_mut().zip(lines) {
+        arrow.line.points = line;
+    }
 }
 
 fn draw_routed(routed: &[Routed<'_>], faults: &[LinkFault], stage: &Stage, layout: &Layout) -> Overlay {
@@ -190,7 +206,8 @@ fn route<'a>(arrow: &'a StepArrow, all: &[StepArrow], stage: &Stage, layout: &La
         (Fate::Delivered, _) => points.len(),
         (Fate::Lost, Some(share)) => {
             let border = shapes::point_on_link(stage, ends, share);
-            (0..points.len()).min_by_key(|&index| points[index].distance(border) as u32)? + 1
+            // On the border, the cross would blend into its teeth.
+            points.iter().position(|point| point.distance(border) < BORDER_GAP).unwrap_or(points.len() / 2)
         }
         (Fate::Lost, None) if stage.nodes[to].condition == Condition::Crashed => points.len().saturating_sub(2),
         (Fate::Lost, None) | (Fate::InFlight, _) => points.len() - SHORTFALL.min(points.len() / 5),
@@ -216,6 +233,7 @@ impl<'a> Cover<'a> {
         let mut parts: Vec<Rect> = draw::node(stage, layout, node).chunks(1).filter_map(bounding_box).collect();
         // The box of a circle is larger than the circle.
         parts.retain(|part| seat.detail.has_corners() || !part.contains(seat.body.center()));
+        parts.extend(seat.frame());
         Self { seat, parts }
     }
 

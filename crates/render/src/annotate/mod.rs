@@ -7,6 +7,7 @@
 //!
 //! For a still, `trim` removes traffic and spare room, `arrows` draws the step's messages and the faults of links, and `clutter` rates the result.
 
+mod arrow_ends;
 mod arrows;
 pub mod clutter;
 mod cone;

@@ -3,11 +3,12 @@
 use view::scene::{Arrangement, BoardPart, Cell, CellState, Content, Graph, Headline, Lesson, Scene, Tile};
 use view::{Condition, Stage};
 
-use crate::layout::annotations::{Annotations, StepArrow};
+use crate::layout::annotations::{Annotations, StepArrow, StillMarks};
 
 pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
     let Some(still) = &annotations.still else { return };
     remove_traffic(stage, &still.arrows);
+    let fault_headlines = fault_headlines(still, stage);
     let Some(scene) = &mut stage.scene else { return };
 
     scene.moves.clear();
@@ -32,10 +33,7 @@ pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
             remove_spare_rows(&mut part.content);
         }
     }
-    if let Some(value) = still.general_loss.clone() {
-        let label = stage.renames.text("Loss on all links").into();
-        scene.headlines.insert(0, Headline { label, value, warning: true, ..Headline::default() });
-    }
+    scene.headlines.splice(0..0, fault_headlines);
     if still.has_blank_shelves {
         scene.shelves.clear();
     }
@@ -52,6 +50,27 @@ pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
     {
         only.is_hidden = true;
     }
+}
+
+/// The faults that no link can show: a loss on all links, and one between two nodes of a ring.
+fn fault_headlines(still: &StillMarks, stage: &Stage) -> Vec<Headline> {
+    let headline = |label: String, value: &String| Headline {
+        label: label.into(),
+        value: value.clone(),
+        warning: true,
+        ..Headline::default()
+    };
+    let mut headlines = Vec::new();
+    if let Some(rate) = &still.general_loss {
+        headlines.push(headline(stage.renames.text("Loss on all links"), rate));
+    }
+
+    let is_ring = stage.scene.as_ref().is_some_and(|scene| scene.overlay.is_some());
+    for fault in still.link_faults.iter().filter(|fault| is_ring && !fault.is_cut) {
+        let ends = (0..stage.nodes.len()).filter(|&node| fault.ends.contains(&stage.nodes[node].id));
+        headlines.push(headline(ends.map(|node| stage.name(node)).collect::<Vec<_>>().join("–"), &fault.text));
+    }
+    headlines
 }
 
 /// The indices of the charts and tables that have no data.

@@ -33,17 +33,29 @@ impl<'a> CurvePicture<'a> {
         Point::new(self.plot.x + x * (self.plot.width - 6.0), self.plot.bottom() - y * (self.plot.height - 6.0))
     }
 
-    /// Places the current point's label below or above it, or to its left if that hides fewer of the series' points.
+    /// Places the current point's label where it hides the least of the series: below or above the point, or to its left.
     fn plate(&self, Point { x, y }: Point, label: &str) -> Rect {
         let dy = if y > self.plot.bottom() - 30.0 { -18.0 } else { 18.0 };
         let width = Font::SMALL_BOLD.width(label) + 8.0;
-        let [usual, left] = [Point::new(x + width / 3.0, y + dy), Point::new(x - width / 2.0 - 12.0, y - 6.0)]
-            .map(|center| Rect::around(center, width, 16.0).within(&self.plot.grown(-1.0)));
-        let hidden = |plate: Rect| {
-            let points = self.curve.series.iter().flat_map(|series| &series.points);
-            points.filter(|point| plate.grown(3.0).contains(self.point(**point))).count()
+        let left = x - width / 2.0 - 12.0;
+        let centers = [(x + width / 3.0, y + dy), (left, y - 6.0), (x + width / 2.0 + 6.0, y + dy), (x, y + 2.0 * dy)];
+        let plates = centers.map(|(x, y)| Rect::around(Point::new(x, y), width, 16.0).within(&self.plot.grown(-1.0)));
+
+        // A hidden measurement is worse than a gap in a line.
+        let hidden = |plate: &Rect| {
+            let mut count = 0;
+            for series in &self.curve.series {
+                let points: Vec<Point> = series.points.iter().map(|&point| self.point(point)).collect();
+                count += if series.measured {
+                    2 * points.iter().filter(|&&point| plate.grown(3.0).contains(point)).count()
+                } else {
+                    usize::from(points.array_windows().any(|&segment| plate.is_crossed_by(segment)))
+                };
+            }
+            count
         };
-        if hidden(left) < hidden(usual) && !left.grown(7.0).contains(Point::new(x, y)) { left } else { usual }
+        let clear = plates.into_iter().filter(|plate| !plate.grown(7.0).contains(Point::new(x, y)));
+        clear.min_by_key(hidden).unwrap_or(plates[0])
     }
 
     fn axes(&self, out: &mut Drawing) {

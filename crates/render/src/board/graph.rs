@@ -93,7 +93,8 @@ impl<'a> GraphPicture<'a> {
         let start = edge(from.grown(inward * 8.0), aim(to));
         let mut end = edge(to.grown(2.0 + inward * 6.0), aim(from));
         // A shallow arrow would vanish behind the neighbor of its target.
-        if from.bottom() < to.y && self.tiles.iter().any(|tile| tile != to && tile.grown(2.0).contains(end)) {
+        let is_neighbor = |tile: &Rect| tile != to && (tile.y - to.y).abs() < 1.0;
+        if from.bottom() < to.y && self.tiles.iter().any(|tile| is_neighbor(tile) && tile.grown(2.0).contains(end)) {
             end = Point::new(to.center().x, to.y - 2.0);
         }
 

@@ -18,7 +18,7 @@ const LANES_MAX: usize = 8;
 const AXIS_HEIGHT: f64 = 20.0;
 /// The thinnest lane that has text.
 const TEXT_HEIGHT: f64 = 13.0;
-/// A thinner span has a hairline and no stripes.
+/// A thinner span has a hairline and no stripes. A shorter one has a hairline too.
 const THIN_HEIGHT: f64 = 8.0;
 
 pub fn size(lanes: &Lanes) -> SizeRange {
@@ -71,7 +71,7 @@ impl<'a> LanesPicture<'a> {
             SpanState::Next => (Color::Panel, Color::Frame),
             SpanState::Failed | SpanState::Wasted => (Color::FaultGround, Color::Fault),
         };
-        let weight = if rect.height < THIN_HEIGHT { 0.4 } else { 1.0 };
+        let weight = if rect.height.min(rect.width) < THIN_HEIGHT { 0.4 } else { 1.0 };
         out.rect(rect, 3.0, fill(ground).stroke(edge, weight).dashed_if(span.state == SpanState::Next));
         let is_hatched = matches!(span.state, SpanState::Blocked | SpanState::Idle | SpanState::Wasted);
         if is_hatched && rect.height >= THIN_HEIGHT {

@@ -12,7 +12,9 @@ use crate::shapes::rect::Rect;
 const HANDLE_ROOM: f64 = 36.0;
 
 /// The space between the card of a still and the board.
-const CARD_GAP: f64 = 8.0;
+const CARD_GAP: f64 = 14.0;
+/// The space above that card, for the ring of a highlight.
+const RING_ROOM: f64 = 6.0;
 
 /// Returns the plan that shows the most of the board in `usable`.
 pub fn plan(spec: &Spec, bounds: Rect, usable: Rect) -> Option<Plan> {
@@ -37,7 +39,8 @@ fn plan_still(spec: &Spec, bounds: Rect, usable: Rect) -> Option<Plan> {
     let detail = Detail::Line;
     let Size { width, height } = detail.size(node);
     let room = if node.is_hidden { 0.0 } else { height + detail.status_height() + CARD_GAP };
-    let rows = best_rows(spec, Rect { y: usable.y + room, height: usable.height - room, ..usable })?;
+    let top = room + RING_ROOM;
+    let rows = best_rows(spec, Rect { y: usable.y + top, height: usable.height - top, ..usable })?;
 
     let board = rows.parts.iter().flatten().copied().reduce(|all, part| all.union(&part))?;
     let body = Rect::new(board.x, board.y - room, width, height);

@@ -76,3 +76,23 @@ fn a_cache_names_the_key_of_a_write_once() {
     let svg = draw("cache\nwrite x=1", None);
     assert!(texts(&svg).contains(&"x=1") && !svg.contains("x x=1"), "{:?}", texts(&svg));
 }
+
+#[test]
+fn a_slow_link_between_two_nodes_of_a_ring_is_a_headline() {
+    let story = "chord: N1, N8, N32, N51\nslow N1 - N32 100ms";
+    assert!(shows(story, "N1–N32") && shows(story, "100 ms"));
+}
+
+#[test]
+fn a_cut_in_a_space_time_diagram_has_its_name_and_direction() {
+    let story = "vector-clocks: Alice, Bob\ncut Bob -> Alice\nAlice write account 100\nheal";
+    assert!(shows(story, "Bob → Alice cut"));
+    assert!(shows(&format!("{story}\nnote on Bob \"Waits\""), "Bob → Alice cut"));
+}
+
+#[test]
+fn a_busy_step_shows_the_messages_of_its_own_request() {
+    let arrows = marks("gossip: 12\nwait 1s").arrows;
+    assert!(arrows.is_empty(), "{arrows:?}");
+    assert!(!marks("distributed-files: 6\nClient write 2048\nClient read 5000").arrows.is_empty());
+}

@@ -114,7 +114,11 @@ fn the_still_of_a_wait_shows_a_claim_that_is_soon_over() {
 fn a_promotion_is_not_called_lossless_while_a_lost_write_is_acknowledged() {
     let story = "single-leader: M1, R2, R3\nclients C1\nset mode = async\nsplit M1, C1 | R2, R3, Monitor\n\
                  wait for R2 is primary\nC1 writes x=1 to M1";
-    let is_lossless = |story: &str, step| texts(&draw(story, Some(step))).contains(&"Promoted, none lost");
+    // A narrow card shows only the first word, so the picture cannot tell.
+    let is_lossless = |story: &str, step| {
+        let cards = play(story, Some(step)).1.stage().scene.unwrap().cards;
+        cards.iter().filter_map(|card| card.status.as_ref()).any(|status| status.text == "Promoted, none lost")
+    };
     assert_eq!([2, 3].map(|step| is_lossless(story, step)), [false, false]);
     assert!(texts(&draw(story, Some(2))).contains(&"Promoted"));
 

@@ -139,7 +139,7 @@ impl Painter<'_> {
         }
     }
 
-    /// A lost message ends just before its receiver, or at the first cut on its way to one that runs. One in flight ends well before that.
+    /// A lost message ends just before its receiver, or before the first cut on its way to one that runs. One in flight ends well before that.
     fn end_x(&self, arrow: &Arrow, row: usize, direction: f64) -> f64 {
         let x = self.layout.x(arrow.to);
         match arrow.fate {
@@ -154,7 +154,9 @@ impl Painter<'_> {
                     .into_iter()
                     .filter(|left| gaps.contains(left) && !is_down)
                     .min_by_key(|left| left.abs_diff(arrow.from));
-                cut.map_or(x - direction * 20.0, |left| self.layout.x(left) + self.layout.pitch / 2.0)
+                cut.map_or(x - direction * 20.0, |left| {
+                    self.layout.x(left) + self.layout.pitch / 2.0 - direction * 11.0
+                })
             }
         }
     }

@@ -2,10 +2,11 @@
 
 use view::lens::space_time::{Message, Outage, ProcessChange};
 
-use super::labels::Labeler;
+use super::labels::{Labeler, Note};
 use super::{Plot, Viewport};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, Figure, fill, stroke};
+use crate::shapes::identity::Owner;
 use crate::shapes::rect::Rect;
 
 impl Plot<'_> {
@@ -46,21 +47,39 @@ impl Plot<'_> {
         segment(start_event, if self.is_conversation { line_end } else { place(self.now.moment) }, is_down);
     }
 
-    /// Draws each outage as a barrier between the lines that it separates. Logical steps have no place for one.
-    pub(super) fn draw_outages(&self, viewport: &Viewport, labeler: &mut Labeler<'_>) -> Vec<Figure> {
-        let mut out = Drawing::default();
-        if !self.has_time_axis() {
-            return out.figures;
-        }
+    /// The outages in view, the latest first, with their starts and ends along the axis. Logical steps have no place for one.
+    fn outage_extents(&self, viewport: &Viewport) -> Vec<(&Outage, f64, f64)> {
         let end = viewport.line_end();
         let place =
             |time_us: u64| viewport.place(self.scale.moment(time_us as f64)).max(viewport.line_start()).min(end);
-        for outage in self.diagram.outages.iter().rev() {
-            let (from, until) = (place(outage.from_us), outage.until_us.map_or(end, place));
-            if until <= from {
-                continue;
-            }
+        let outages = if self.has_time_axis() { &self.diagram.outages[..] } else { &[] };
+        let extents = outages.iter().rev().map(|it| (it, place(it.from_us), it.until_us.map_or(end, place)));
+        extents.filter(|(_, from, until)| until > from).collect()
+    }
 
+    /// The names of the outages, for a picture that places its own texts.
+    pub(super) fn outage_notes(&self, viewport: &Viewport) -> Vec<Note> {
+        let mut notes = Vec::new();
+        for (outage, from, until) in self.outage_extents(viewport) {
+            let Some(&across) = self.barriers(outage).first() else { continue };
+            let alongs = [0.5, 0.2, 0.8].map(|share| from + share * (until - from));
+            notes.push(Note {
+                owner: Owner::default().child(("outage", outage.from_us)),
+                text: self.describe_outage(outage),
+                ink: Color::Fault,
+                places: alongs
+                    .iter()
+                    .flat_map(|&along| [-16.0, 16.0].map(|aside| viewport.spot(along, across + aside)))
+                    .collect(),
+            });
+        }
+        notes
+    }
+
+    /// Draws each outage as a barrier between the lines that it separates.
+    pub(super) fn draw_outages(&self, viewport: &Viewport, labeler: &mut Labeler<'_>) -> Vec<Figure> {
+        let mut out = Drawing::default();
+        for (outage, from, until) in self.outage_extents(viewport) {
             let out = &mut out.scope(outage.from_us);
             let barriers = self.barriers(outage);
             for &across in &barriers {

@@ -68,7 +68,11 @@ impl<'a> Painter<'a> {
             plot.draw_cut(&mut top, &viewport, &routes, &mut labeler);
         }
         self.out.figures.extend(top.figures);
-        let (taken, notes) = labeler.into_unplaced();
+        let (taken, mut notes) = labeler.into_unplaced();
+        // An explainer's caption names its cut, but a story's may be about something else.
+        if self.reveal.keeps_full_diagram || self.reveal.annotations.annotator.is_some() {
+            notes.extend(plot.outage_notes(&viewport));
+        }
         self.taken.extend(taken);
         notes
     }

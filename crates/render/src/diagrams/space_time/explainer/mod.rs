@@ -227,7 +227,7 @@ impl<'a> Painter<'a> {
     fn draw_lines(&mut self) {
         let plot = &self.plot;
         let viewport = &self.viewport;
-        // The caption names a cut, so its label is dropped.
+        // The usual labels are dropped. A story's picture has notes in their place.
         self.out.figures.extend(plot.draw_outages(viewport, &mut Labeler::new(plot, viewport, &[])));
         for process in self.shown_processes() {
             plot.draw_line(&mut self.out, viewport, process);
