@@ -125,6 +125,9 @@ fn compile(profile: BuildProfile) -> Result<PathBuf, String> {
             flags.push(format!("--remap-path-prefix={}={name}", place.display()));
         }
         cargo.env("NETSPLIT_SANDBOX_FILE", hashed_name("sandbox", "wasm", &files::read(&sandbox::build()?)?));
+    } else {
+        // wasm-bindgen reads this section, which stripping would remove.
+        flags.push("-Clink-arg=--keep-section=target_features".to_owned());
     }
     cargo.env_remove("RUSTFLAGS").env("CARGO_ENCODED_RUSTFLAGS", flags.join("\u{1f}"));
     if !stopwatch::time("compiling", || proc::compile(cargo, "compiling the page", |line| println!("{line}")))?.ok {
