@@ -114,10 +114,9 @@ fn every_raised_revision_is_listed() {
     let page = read("docs/COMPATIBILITY.md");
     let (_, table) = page.split_once("## Lab revisions").unwrap();
     let mut listed = BTreeMap::new();
-    // A lab's last row has its current revision.
-    for row in table.lines().filter(|line| line.starts_with("| `")) {
+    for row in table.lines().filter(|line| line.contains("| `")) {
         let cells: Vec<_> = row.split('|').map(str::trim).collect();
-        listed.extend(cells[1].split(", ").map(|lab| (lab.trim_matches('`').to_owned(), cells[2].to_owned())));
+        listed.extend(cells[2].split(", ").map(|lab| (lab.trim_matches('`').to_owned(), cells[1].to_owned())));
     }
     assert_eq!(listed, raised);
 }

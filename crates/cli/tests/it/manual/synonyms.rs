@@ -2,7 +2,7 @@
 
 use lab::info::LabInfo;
 
-use super::assert_current;
+use super::{assert_current, code_list};
 
 const INTRODUCTION: &str = "# Synonyms
 
@@ -35,8 +35,8 @@ fn cell<'a>(phrases: impl IntoIterator<Item = &'a str>) -> String {
     phrases.into_iter().map(|phrase| format!("`{}`", phrase.replace('|', "\\|"))).collect::<Vec<_>>().join(" · ")
 }
 
-/// The row of a lab that has any synonyms.
-fn row(info: &LabInfo) -> Option<String> {
+/// The cells of a lab that has any synonyms.
+fn cells(info: &LabInfo) -> Option<String> {
     let scenario = &info.scenario;
     let with_synonyms = |mut groups: Vec<&'static str>| {
         groups.retain(|words| words.contains('|'));
@@ -49,7 +49,7 @@ fn row(info: &LabInfo) -> Option<String> {
     let claims = with_synonyms(
         [scenario.claims, scenario.events, scenario.states].concat().iter().map(|(words, _)| *words).collect(),
     );
-    (!actions.is_empty() || !claims.is_empty()).then(|| format!("| `{}` | {actions} | {claims} |\n", info.id))
+    (!actions.is_empty() || !claims.is_empty()).then(|| format!("{actions} | {claims}"))
 }
 
 #[test]
@@ -62,6 +62,16 @@ fn the_list_of_synonyms_is_current() {
         }
     }
     parts.push(OF_LABS.to_owned());
-    parts.extend(catalog::catalog().iter().filter_map(|lab| row(lab.entry().unwrap().info)));
+
+    // Labs with the same words share a row.
+    let mut rows: Vec<(Vec<&str>, String)> = Vec::new();
+    for info in catalog::catalog().iter().map(|lab| lab.entry().unwrap().info) {
+        let Some(cells) = cells(info) else { continue };
+        match rows.iter_mut().find(|(_, known)| *known == cells) {
+            Some((labs, _)) => labs.push(info.id),
+            None => rows.push((vec![info.id], cells)),
+        }
+    }
+    parts.extend(rows.into_iter().map(|(labs, cells)| format!("| {} | {cells} |\n", code_list(labs.into_iter()))));
     assert_current("docs/SYNONYMS.md", &parts.concat());
 }
