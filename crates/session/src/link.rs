@@ -100,11 +100,11 @@ pub fn deflate(bytes: &[u8]) -> String {
 /// Reverses [`deflate`], allocating at most `most` bytes for the output. The error is a message for
 /// the user.
 pub fn inflate(payload: &str, most: usize) -> Result<Vec<u8>, String> {
-    let deflated =
-        URL_SAFE_NO_PAD.decode(clean(payload)).map_err(|error| format!("is damaged: {error}; was it copied whole?"))?;
+    const DAMAGED: &str = "is damaged: a part is missing or has changed; was it copied whole?";
+    let deflated = URL_SAFE_NO_PAD.decode(clean(payload)).map_err(|_| DAMAGED)?;
     decompress_to_vec_with_limit(&deflated, most).map_err(|error| match error.status {
         TINFLStatus::HasMoreOutput => format!("is too large: it inflates to more than {} KiB", most / 1024),
-        _ => "is damaged: it cannot be inflated; was it copied whole?".into(),
+        _ => DAMAGED.into(),
     })
 }
 

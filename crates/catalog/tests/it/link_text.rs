@@ -36,7 +36,9 @@ fn a_run_that_no_reader_would_accept_is_no_link() {
 fn broken_links_say_what_is_wrong() {
     let link = encode(&run()).unwrap();
     let error = |text: &str| decode(catalog::catalog(), text).unwrap_err().to_string();
-    assert!(error(&link[..link.len() / 2]).contains("was it copied whole?"));
+    for length in link.len() / 2..link.len() / 2 + 4 {
+        assert_eq!(error(&link[..length]), "link: is damaged: a part is missing or has changed; was it copied whole?");
+    }
     assert!(error("#v1.%%%").starts_with("link: is damaged"));
     assert!(error("#v9.abc").starts_with("link: expected the prefix \"v1.\", found \"v9\""));
     assert!(error("https://example.org/").contains("no part after #"));
