@@ -77,7 +77,7 @@ test("by mouse: a cone on hover, two clicks compare, a click on the ground lets 
   await page.keyboard.press("Escape");
   await page.mouse.move(x + 60, y + 40);
   await page.mouse.move(x + 2, y - 2);
-  await expect(page.locator(".stage .st-key")).toContainText("1 before");
+  await expect(page.locator(".stage .st-key")).toContainText("0 before");
   await expect(page.locator(".stage .st-key")).toContainText("3 after");
   expect([await count(page, "Past"), await count(page, "Future")]).toEqual([1, 3]);
   await page.mouse.click(x, y);

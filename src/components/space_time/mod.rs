@@ -51,6 +51,27 @@ pub struct Cone {
     pub future: Arc<Vec<bool>>,
 }
 
+impl Cone {
+    /// The number of events before, after and concurrent. If the lab has clocks, only the events that tick them count.
+    fn counts(&self, diagram: &SpaceTime) -> (usize, usize, usize) {
+        let has_own_clocks = diagram.events.iter().any(|event| !event.stamp.vector.is_empty());
+        let (mut before, mut after, mut concurrent) = (0, 0, 0);
+        for (index, event) in diagram.events.iter().enumerate().take(self.past.len()) {
+            if index == self.event as usize || has_own_clocks && event.stamp.vector.is_empty() {
+                continue;
+            }
+            if self.past[index] {
+                before += 1;
+            } else if self.future[index] {
+                after += 1;
+            } else {
+                concurrent += 1;
+            }
+        }
+        (before, after, concurrent)
+    }
+}
+
 /// Where the diagram of a playground has its place: whether the stage shows it, and of what. The diagram itself is made
 /// when something draws it for the first time, because its code comes only then. Copies share it.
 #[derive(Clone, Copy)]
@@ -509,9 +530,7 @@ impl SpaceTimeState {
         }
         self.cone.with(|cone| {
             let cone = cone.as_ref()?;
-            let count = |list: &[bool]| list.iter().filter(|in_it| **in_it).count();
-            let (past, future) = (count(&cone.past), count(&cone.future));
-            Some((past, future, cone.past.len().saturating_sub(past + future + 1)))
+            Some(self.with(|diagram| cone.counts(diagram)))
         })
     }
 }

@@ -268,6 +268,21 @@ fn the_guide_and_the_callout_name_the_same_node_as_keeping_both_values() {
 }
 
 #[test]
+fn wall_clocks_that_swap_concurrent_events_are_skewed_but_break_no_order() {
+    let mut session = Run::of_entry(&clocks::ENTRY).open().unwrap();
+    session.seek(500_000);
+
+    let mut skewed_count = 0;
+    for second in 1..session.displayed_space_time().events.len() as u32 {
+        let sheet = on_stage(&session, SIZES[0], Some([second - 1, second]));
+        let shows = |text| sheet.texts().any(|(drawn, _)| drawn == text);
+        assert!(!(shows("1 and 2 are concurrent") && shows("Wrong order")), "event {second}");
+        skewed_count += usize::from(shows("Clock skew"));
+    }
+    assert!(skewed_count > 0);
+}
+
+#[test]
 fn a_phone_keeps_the_timestamps_and_each_clocks_verdict() {
     let session = chat();
     let pair = [event(&session, "Lunch?"), event(&session, "Yes, at noon")];

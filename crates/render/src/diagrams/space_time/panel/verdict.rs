@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use view::geometry::Point;
-use view::lens::comparison::{Accuracy, Clock, Comparison, Component};
+use view::lens::comparison::{Accuracy, Clock, ClockVerdict, Comparison, Component};
 use view::lens::space_time::{Relation, SpaceTime};
 use view::scene::CallOutcome;
 use view::shapes::Anchor;
@@ -133,7 +133,7 @@ fn clock_rows(out: &mut Drawing, area: Rect, comparison: &Comparison) {
     for (index, result) in comparison.clocks.iter().enumerate() {
         let out = &mut out.scope(clock_name(result.clock));
         let (x, y) = (area.x + 100.0, area.y + (index as f64 + 0.5) * pitch);
-        let (outcome, ink, verdict) = grade(result.accuracy);
+        let (outcome, ink, verdict) = grade(result, comparison.relation);
         marks::outcome(out, outcome, Point::new(area.x + 8.0, y));
         out.text(Point::new(area.x + 23.0, y), clock_name(result.clock), Font::BODY_BOLD, Anchor::Start, Color::Ink);
         let text = shorten(Font::BODY, &result.readings, area.right() - x - Font::BODY_BOLD.width(verdict) - 8.0);
@@ -147,7 +147,7 @@ fn clock_columns(out: &mut Drawing, area: Rect, comparison: &Comparison) {
     for (index, result) in comparison.clocks.iter().enumerate() {
         let out = &mut out.scope(clock_name(result.clock));
         let x = area.x + index as f64 * area.width / 4.0;
-        let (outcome, ink, verdict) = grade(result.accuracy);
+        let (outcome, ink, verdict) = grade(result, comparison.relation);
         marks::outcome(out, outcome, Point::new(x + 7.0, area.y + 15.0));
         let start = Point::new(x + 18.0, area.y + 15.0);
         out.text(start, clock_name(result.clock), Font::SMALL_BOLD, Anchor::Start, Color::Ink);
@@ -156,8 +156,12 @@ fn clock_columns(out: &mut Drawing, area: Rect, comparison: &Comparison) {
 }
 
 /// The icon, color and words of a clock's verdict.
-const fn grade(accuracy: Accuracy) -> (CallOutcome, Color, &'static str) {
-    match accuracy {
+fn grade(result: &ClockVerdict, relation: Relation) -> (CallOutcome, Color, &'static str) {
+    match result.accuracy {
+        // Concurrent events have no causal order to get wrong. The readings contradict real time.
+        Accuracy::Wrong if result.clock == Clock::Wall && relation == Relation::Concurrent => {
+            (CallOutcome::Failed, Color::Fault, "Clock skew")
+        }
         Accuracy::Wrong => (CallOutcome::Failed, Color::Fault, "Wrong order"),
         Accuracy::Exact => (CallOutcome::Ok, Color::Ink, "Proves it"),
         Accuracy::Inconclusive => (CallOutcome::Waiting, Color::Mute, "No proof"),
