@@ -157,6 +157,20 @@ fn a_change_at_an_old_leader_is_lost_only_once_that_steps_down() {
 }
 
 #[test]
+fn the_cluster_is_not_called_leaderless_while_an_old_leader_has_its_crown() {
+    let mut page = open("raft-election");
+    make(&mut page, json!({"do": "partition", "groups": [["n3"], ["n1", "n2", "n4", "n5", "c1", "c2"]]}));
+    expect(&mut page, "Two leaders.", "");
+    let leads = |node: &&str| card(page.session(), node).token.is_some_and(|token| token.valid);
+    let leader = ["n1", "n2", "n4", "n5"].into_iter().find(leads).unwrap();
+
+    on_nodes(&mut page, "crash", &[leader]);
+    let findings = page.session().facts().findings;
+    let vacancy = findings.iter().find(|finding| finding.key.id == "no-leader").unwrap();
+    assert_eq!(vacancy.explanation.title, "The majority has no leader.");
+}
+
+#[test]
 fn an_old_leader_that_reaches_everybody_lacks_no_members() {
     let mut page = with_two_leaders();
     make(&mut page, json!({"do": "heal-all"}));

@@ -111,6 +111,10 @@ impl Cluster<'_> {
                 let title = format!("{name} {cause}, so its heartbeats stop.");
                 ("leader-silent", Explanation::new(title, "To its followers, that looks like a crash.").at(leader))
             }
+            // A leader of an earlier term may still wear its crown.
+            None if running_servers(world).any(|(_, own)| own.is_leader()) => {
+                ("no-leader", Explanation::new("The majority has no leader.", self.election_text()))
+            }
             None => ("no-leader", Explanation::new("The cluster has no leader.", self.election_text())),
         };
         Finding::new(id, Rank::Service, explanation)
