@@ -60,7 +60,7 @@ impl<'a> RangesPicture<'a> {
         Rect::new(self.x(low) + 0.5, top, (self.x(high) - self.x(low) - 1.0).max(2.0), self.pitch - 4.0)
     }
 
-    /// Draws a bar with its middle text if that fits, and with its keys, or the first one, if they fit too.
+    /// Draws a bar with its middle text if that fits, and with its keys if they fit too.
     fn bar(&self, out: &mut Drawing, row: usize, bar: &Bar) {
         // A bar that can be dragged stays the same bar while its ends move.
         let out = &mut match &bar.drag {
@@ -78,9 +78,14 @@ impl<'a> RangesPicture<'a> {
             out.text(Point::new(rect.right() - 7.0, rect.center().y), &bar.high.0, Font::SMALL, Anchor::End, ink);
         } else if bar.state == CellState::Done && text.is_empty() {
             cell::check_mark(out, rect, ink);
-        } else if bar.text.is_empty() && !bar.low.0.is_empty() && Font::SMALL.width(&bar.low.0) + 20.0 <= rect.width {
-            let start = Point::new(rect.x + 7.0, rect.center().y);
-            out.text(start, &format!("{} –", bar.low.0), Font::SMALL, Anchor::Start, ink);
+        } else if bar.text.is_empty() && !bar.low.0.is_empty() {
+            // Each key is shortened to its first letters.
+            let range = |letters: usize| {
+                [&bar.low.0, &bar.high.0].map(|key| String::from_iter(key.chars().take(letters))).join("–")
+            };
+            if let Some(text) = (1..=3).rev().map(range).find(|text| Font::SMALL.width(text) + 8.0 <= rect.width) {
+                out.text(rect.center(), &text, Font::SMALL, Anchor::Middle, ink);
+            }
         }
     }
 

@@ -145,6 +145,11 @@ fn route(plan: &Plan, gates: &[GateSeat], a: usize, b: usize, known: Option<&[Po
     if plan.sites.iter().any(|site| [a, b].iter().any(|&end| site.is_client_seat(&plan.seats[end]))) {
         return None;
     }
+    if known.is_some_and(<[Point]>::is_empty) && plan.flow != Flow::Mesh && are_neighbors(plan, a, b) {
+        let (source, target) = hulls(&plan.seats[a], &plan.seats[b]);
+        let [start, .., end] = direct(source, target, plan.flow);
+        return Some(vec![start, end]);
+    }
     if let Some(route) = known {
         return (!route.is_empty()).then(|| route.to_vec());
     }

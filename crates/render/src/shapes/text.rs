@@ -103,7 +103,7 @@ impl Font {
     pub fn whole_or_first_word(self, text: &str, room: f64) -> Option<&str> {
         let word = text.split([' ', '’', ':', ',']).next().unwrap_or_default();
         let clause = text.split_once(": ").map_or(text, |(clause, _)| clause);
-        let is_negation = ["no", "not"].iter().any(|negation| word.eq_ignore_ascii_case(negation));
+        let is_negation = ["no", "not", "cannot"].iter().any(|negation| word.eq_ignore_ascii_case(negation));
         [text, clause, if is_negation { clause } else { word }].into_iter().find(|text| self.width(text) <= room)
     }
 
@@ -178,6 +178,7 @@ mod tests {
         assert_eq!(font.shorten("Blocked for 1.2 s", 50.0), "Block…");
         assert_eq!(font.whole_or_first_word("Alice’s bank", 50.0), Some("Alice"));
         assert_eq!(font.whole_or_first_word("Coordinator", 50.0), None);
+        assert_eq!(font.whole_or_first_word("Cannot lead", 50.0), None);
         assert_eq!(font.wrap("so the money stays locked", 90.0), ["so the money", "stays locked"]);
     }
 

@@ -96,3 +96,12 @@ fn a_busy_step_shows_the_messages_of_its_own_request() {
     assert!(arrows.is_empty(), "{arrows:?}");
     assert!(!marks("distributed-files: 6\nClient write 2048\nClient read 5000").arrows.is_empty());
 }
+
+#[test]
+fn an_idle_client_is_drawn_if_a_network_fault_names_it() {
+    assert!(!shows("idempotency: Shop\ncrash Shop", "Alice"));
+    for fault in ["isolate Alice", "cut Alice - Shop", "slow Shop - Alice 100ms", "split Alice | Shop"] {
+        assert!(shows(&format!("idempotency: Shop\n{fault}"), "Alice"), "{fault}");
+    }
+    assert!(!shows("idempotency: Shop\ndrop 30% of messages", "Alice"));
+}

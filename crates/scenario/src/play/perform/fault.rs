@@ -26,6 +26,7 @@ impl Performer {
     }
 
     fn apply_part_of_fault(&mut self, action: &Action) -> Result<(), Problem> {
+        self.mark_named_nodes(action);
         let playhead = &self.playhead;
         match action {
             Action::Crash(nodes) => playhead.nodes(nodes)?.into_iter().try_for_each(|node| self.crash(node)),
@@ -62,6 +63,21 @@ impl Performer {
             Action::Together(parts) => parts.iter().try_for_each(|part| self.apply_part_of_fault(part)),
             Action::Timed(fault, length_us) => self.apply_timed(fault, *length_us),
             _ => Ok(()),
+        }
+    }
+
+    /// Keeps the nodes that a network fault names in the picture, even if they are idle.
+    fn mark_named_nodes(&mut self, action: &Action) {
+        let named: Vec<&Nodes> = match (action, action.links()) {
+            (Action::Isolate(nodes), _) => vec![nodes],
+            (Action::Split { sides, .. }, _) => sides.iter().collect(),
+            (_, Some(links)) => [&links.from].into_iter().chain(&links.to).collect(),
+            _ => Vec::new(),
+        };
+        for nodes in named.into_iter().filter(|nodes| matches!(nodes, Nodes::List(_))) {
+            for member in self.playhead.nodes(nodes).unwrap_or_default() {
+                self.playhead.cast.members[member].is_used = true;
+            }
         }
     }
 

@@ -129,7 +129,9 @@ pub fn divide(viewport: Viewport) -> (Frame, Rect) {
         let center = Point::new(width / 2.0, area.height + table::STRIP_HEIGHT / 2.0);
         (area, Rect::around(center, (width - 16.0).min(480.0), table::STRIP_HEIGHT))
     };
-    let radius = (area.width.min(area.height) / 2.0 - 30.0).max(RADIUS_MIN).floor();
+    // A large ring can spare the room for names above and below it.
+    let half = area.width.min(area.height) / 2.0;
+    let radius = (half - if half >= 190.0 { 44.0 } else { 30.0 }).max(RADIUS_MIN).floor();
     (Frame { bounds, scale, area, center: area.center(), radius, band: 2.0, ..Frame::default() }, table)
 }
 
