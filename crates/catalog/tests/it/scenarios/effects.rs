@@ -17,6 +17,7 @@ fn a_fault_or_a_repair_that_changes_nothing_gets_a_warning() {
     for (lines, reason) in [
         ("crash B\ncrash B", "B is already down"),
         ("crash B\npause B", "B is already down"),
+        ("crash B\npause B for 1s", "B is already down"),
         ("pause B\npause B", "B is already paused"),
         ("crash B for 2s\ncrash B for 5s", "B is already down"),
         ("isolate B\nisolate B", "these links are already cut"),

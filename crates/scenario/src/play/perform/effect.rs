@@ -88,6 +88,7 @@ impl Performer {
                 Action::Crash(nodes) | Action::Pause(nodes) if self.all_end_by_themselves(nodes)? => {
                     return self.reason_if_no_op(fault);
                 }
+                Action::Pause(nodes) if self.all_are_down(nodes)? => return self.reason_if_no_op(fault),
                 _ => return Ok(None),
             },
             _ => return Ok(None),
@@ -100,6 +101,10 @@ impl Performer {
         let now_us = self.playhead.now_us();
         let ends = |node: &MemberId| self.outage_ends_us.get(node).is_some_and(|&end_us| end_us > now_us);
         Ok(self.playhead.nodes(nodes)?.iter().all(ends))
+    }
+
+    fn all_are_down(&self, nodes: &Nodes) -> Result<bool, Problem> {
+        Ok(self.playhead.nodes(nodes)?.iter().all(|&node| self.playhead.cast[node].condition == Condition::Crashed))
     }
 
     /// "B is already down"
