@@ -4,14 +4,13 @@ use view::scene::Flow;
 
 use super::essentials::{DATA_WEIGHT, PENALTY};
 use super::plan::{Seat, ShelfSeat, ShelfStyle};
-use super::spec::Spec;
+use super::spec::{LOG_CELLS_MIN, Spec};
 use crate::shapes::rect::Rect;
 
 /// The height of the heading and the line of positions.
 pub const HEAD_HEIGHT: f64 = 38.0;
 /// The least width of the column with the owners' names.
 const NAME_WIDTH_MIN: f64 = 30.0;
-pub const CELLS_MIN: usize = 6;
 const CELL_PITCH: f64 = 32.0;
 /// A mesh leaves more room than tiers do, so its cells hold five characters.
 const MESH_CELL_PITCH: f64 = 42.0;
@@ -65,10 +64,10 @@ impl LogTable {
         let owner_width = (names_width.ceil() + 8.0).max(NAME_WIDTH_MIN);
         // Names are shortened only if the whole width of the stage is not enough.
         let owner_width =
-            owner_width.min((area.width - CELLS_MIN as f64 * cell_pitch - 1.0).floor().max(NAME_WIDTH_MIN));
+            owner_width.min((area.width - LOG_CELLS_MIN as f64 * cell_pitch - 1.0).floor().max(NAME_WIDTH_MIN));
         let count = (((room - owner_width) / cell_pitch) as usize).min(spec.log_cells_max());
         let height_max = if beside { area.height } else { area.height * 0.5 };
-        if count < CELLS_MIN || height > height_max {
+        if count < LOG_CELLS_MIN || height > height_max {
             return None;
         }
 

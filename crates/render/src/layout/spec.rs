@@ -7,11 +7,13 @@ use view::layout::Place;
 use view::scene::{Card, Content, Flow, Lesson, NodeKind, Scene, Shelf, ShelfKind};
 
 use super::annotations::{StepArrow, StillMarks};
-use super::log_table;
 use super::spacing::Spacing;
 use super::word_room::WordRoom;
 use crate::board::SizeRange;
 use crate::shapes::text::Font;
+
+/// The fewest cells that a log in a table shows.
+pub const LOG_CELLS_MIN: usize = 6;
 
 /// The most nodes in a tier that are told apart by name.
 const NAMED_MAX: usize = 8;
@@ -208,7 +210,7 @@ impl Spec {
 
     /// The most cells that a log needs room for.
     pub fn log_cells_max(&self) -> usize {
-        self.log_length.map_or(Shelf::CELLS_MAX, |length| (length + 1).clamp(log_table::CELLS_MIN, Shelf::CELLS_MAX))
+        self.log_length.map_or(Shelf::CELLS_MAX, |length| (length + 1).clamp(LOG_CELLS_MIN, Shelf::CELLS_MAX))
     }
 
     /// The arrows, if it is a still.

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::fmt::Display;
+use std::ops::Range;
 
 use gif::{DisposalMethod, Encoder, Frame, Repeat};
 use resvg::tiny_skia::{Pixmap, PixmapPaint, Transform};
@@ -38,21 +39,31 @@ impl Animation {
     /// Appends a frame. One that is larger than the GIF is scaled down to fit.
     pub fn add(&mut self, picture: &Pixmap, delay_cs: u16) -> Result<(), Failure> {
         let (width, height) = (self.shown.width(), self.shown.height());
-        let scale = (width as f32 / picture.width() as f32).min(height as f32 / picture.height() as f32).min(1.0);
-        let mut next = self.shown.clone();
-        next.pixels_mut().fill(picture.pixels()[0]);
-        next.draw_pixmap(0, 0, picture.as_ref(), &PixmapPaint::default(), Transform::from_scale(scale, scale), None);
+        let next = self.fitted(picture);
+        let runs = changed_runs(&self.shown, &next);
+        let palette = Palette::of(&runs);
 
-        let pairs = next.data().chunks(4).zip(self.shown.data().chunks(4));
-        let is_changed: Vec<bool> = pairs.map(|(new, old)| new != old).collect();
-        let changed = next.data().chunks(4).zip(&is_changed).filter(|(_, is_changed)| **is_changed);
-        let (palette, indices) = quantize(&changed.flat_map(|(pixel, _)| pixel).copied().collect::<Vec<_>>());
-        let mut indices = indices.into_iter();
-        let index = |is_changed: &bool| if *is_changed { indices.next().unwrap_or(UNCHANGED) } else { UNCHANGED };
-        let pixels: Vec<u8> = is_changed.iter().map(index).collect();
+        let mut pixels = vec![UNCHANGED; next.pixels().len()];
+        for run in runs {
+            pixels[run.pixels].fill(palette.index_of[&run.color]);
+        }
+        let palette = palette.colors.concat();
         let frame = Frame::from_palette_pixels(width as u16, height as u16, pixels, palette, Some(UNCHANGED));
         self.shown = next;
         self.encoder.write_frame(&Frame { delay: delay_cs, dispose: DisposalMethod::Keep, ..frame }).map_err(failed)
+    }
+
+    /// An opaque picture at the size of the GIF.
+    fn fitted(&self, picture: &Pixmap) -> Pixmap {
+        let (width, height) = (self.shown.width(), self.shown.height());
+        if (picture.width(), picture.height()) == (width, height) {
+            return picture.clone();
+        }
+        let scale = (width as f32 / picture.width() as f32).min(height as f32 / picture.height() as f32).min(1.0);
+        let mut fitted = self.shown.clone();
+        fitted.pixels_mut().fill(picture.pixels()[0]);
+        fitted.draw_pixmap(0, 0, picture.as_ref(), &PixmapPaint::default(), Transform::from_scale(scale, scale), None);
+        fitted
     }
 
     /// Ends the GIF, and returns the bytes of its file.
@@ -65,20 +76,63 @@ fn failed(cause: impl Display) -> Failure {
     Failure::Input(format!("cannot make a GIF: {cause}"))
 }
 
-/// Returns a palette of 256 RGB colors, and each RGBA pixel's index in it. The most common colors stay exact, so that a moving
-/// message leaves no trail on a flat fill.
-fn quantize(rgba: &[u8]) -> (Vec<u8>, Vec<u8>) {
-    let pixels = || rgba.chunks(4).map(|pixel| [pixel[0], pixel[1], pixel[2]]);
-    let mut counts = BTreeMap::<[u8; 3], usize>::new();
-    for color in pixels() {
-        *counts.entry(color).or_default() += 1;
+type Rgb = [u8; 3];
+
+/// Neighboring pixels that have changed to one color.
+struct Run {
+    pixels: Range<usize>,
+    color: Rgb,
+}
+
+fn changed_runs(before: &Pixmap, after: &Pixmap) -> Vec<Run> {
+    let width = after.width() as usize;
+    let rows = before.data().chunks(4 * width).zip(after.data().chunks(4 * width));
+    let mut runs: Vec<Run> = Vec::new();
+    // Most rows of most frames stay as they are.
+    for (row, (old, new)) in rows.enumerate().filter(|(_, (old, new))| old != new) {
+        let (old, new) = (old.as_chunks::<4>().0, new.as_chunks::<4>().0);
+        for column in (0..width).filter(|&column| old[column] != new[column]) {
+            let [red, green, blue, _] = new[column];
+            let (index, color) = (row * width + column, [red, green, blue]);
+            match runs.last_mut() {
+                Some(run) if run.pixels.end == index && run.color == color => run.pixels.end += 1,
+                _ => runs.push(Run { pixels: index..index + 1, color }),
+            }
+        }
     }
-    let mut palette: Vec<[u8; 3]> = counts.keys().copied().collect();
-    palette.sort_by_key(|color| Reverse(counts[color]));
-    palette.resize(256, [0; 3]);
-    let distance =
-        |a: [u8; 3], b: [u8; 3]| a.into_iter().zip(b).map(|(a, b)| u32::from(a.abs_diff(b)).pow(2)).sum::<u32>();
-    let nearest = |color| (0..UNCHANGED).min_by_key(|&index| distance(color, palette[usize::from(index)])).unwrap_or(0);
-    let index_of: BTreeMap<_, _> = counts.into_keys().map(|color| (color, nearest(color))).collect();
-    (palette.concat(), pixels().map(|color| index_of[&color]).collect())
+    runs
+}
+
+/// The 256 colors of a frame. The most common ones stay exact, so that a moving message leaves no trail on a flat fill.
+struct Palette {
+    colors: Vec<Rgb>,
+    /// The nearest entry for each color of the frame.
+    index_of: BTreeMap<Rgb, u8>,
+}
+
+impl Palette {
+    fn of(runs: &[Run]) -> Self {
+        let mut counts = BTreeMap::<Rgb, usize>::new();
+        for run in runs {
+            *counts.entry(run.color).or_default() += run.pixels.len();
+        }
+        let mut colors: Vec<Rgb> = counts.keys().copied().collect();
+        colors.sort_by_cached_key(|color| Reverse(counts[color]));
+        let rare = colors.split_off(colors.len().min(UNCHANGED.into()));
+
+        let mut index_of: BTreeMap<Rgb, u8> = colors.iter().copied().zip(0..UNCHANGED).collect();
+        for color in rare {
+            let nearest = (0..UNCHANGED).min_by_key(|&index| distance(color, colors[usize::from(index)]));
+            index_of.insert(color, nearest.unwrap_or(0));
+        }
+        colors.resize(256, [0; 3]);
+        Self { colors, index_of }
+    }
+}
+
+/// The square of the distance between two colors.
+fn distance(a: Rgb, b: Rgb) -> u32 {
+    let square =
+        |channel: usize| u32::from(a[channel].abs_diff(b[channel])) * u32::from(a[channel].abs_diff(b[channel]));
+    square(0) + square(1) + square(2)
 }
