@@ -36,7 +36,9 @@ fn expected(session: &Session, mut stage: Stage, (width, height): (f64, f64)) ->
         }
         _ => {
             headlines.clone_from(&stage.scene.as_ref().unwrap().headlines);
-            Arranger::default().arrange(&mut stage, viewport).unwrap()
+            let mut arranger = Arranger::default();
+            arranger.still.clone_from(&session.reveal().annotations.still);
+            arranger.arrange(&mut stage, viewport).unwrap()
         }
     };
 
