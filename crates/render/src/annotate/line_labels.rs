@@ -61,7 +61,7 @@ impl LabelSpace {
         taken.extend(layout.headings.iter().map(|heading| heading.rect));
         taken.extend(stage.links.iter().filter_map(|link| draw::cut_box(stage, link)));
         if let Some(scene) = &stage.scene {
-            taken.extend(groups::place(&layout.plan, scene).iter().map(|group| group.label));
+            taken.extend(groups::place(&layout.plan, scene).iter().flat_map(groups::GroupSeat::labels));
             taken.extend(draw::label_boxes(stage, scene, layout, stage.time_us as f64));
         }
 

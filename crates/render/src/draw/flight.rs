@@ -130,7 +130,7 @@ pub fn flights<'a>(
 /// Gives labels to the flights that matter most.
 fn place_labels(flights: &mut [Flight<'_>], stage: &Stage, scene: &Scene, layout: &Layout, waiting: &Waiting) {
     let mut taken = layout.taken();
-    taken.extend(groups::place(&layout.plan, scene).iter().map(|group| group.label));
+    taken.extend(groups::place(&layout.plan, scene).iter().flat_map(groups::GroupSeat::labels));
     taken.extend(layout.headings.iter().map(|heading| heading.rect));
     taken.extend(stage.links.iter().filter_map(|it| link::cut_box(stage, it)));
     taken.extend(waiting.labels.iter().map(|label| label.rect));

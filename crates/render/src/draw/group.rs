@@ -28,16 +28,14 @@ pub fn draw(out: &mut Drawing, scene: &Scene, layout: &Layout) {
         if seats.iter().flat_map(|other| &other.outlines).any(is_crossed) {
             out.rect(Rect::around(seat.label.center(), seat.label.width + 6.0, 15.0), 4.0, fill(Color::Panel));
         }
-        out.text(Point::new(seat.label.x, seat.label.center().y), &label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
-
-        // A partition splits a group, and each part needs the name.
-        let side_at = |rect: &Rect| layout.plan.regions.as_ref().and_then(|regions| regions.side_at(rect.center()));
-        let is_apart = |outline: &&Rect| side_at(outline) != side_at(&seat.label) && !outline.intersects(&seat.label);
-        for (index, outline) in seat.outlines.iter().filter(is_apart).enumerate() {
-            if !seat.is_second_on_tier && seat.label.width + 20.0 <= outline.width {
-                let start = Point::new(outline.x + 10.0, outline.bottom() - 2.0 - seat.label.height / 2.0);
-                out.scope(index).text(start, &label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
-            }
+        for (index, rect) in seat.labels().enumerate() {
+            out.scope(index).text(
+                Point::new(rect.x, rect.center().y),
+                &label,
+                Font::SMALL_BOLD,
+                Anchor::Start,
+                Color::Ink,
+            );
         }
     }
 }

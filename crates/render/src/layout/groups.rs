@@ -16,6 +16,15 @@ pub struct GroupSeat {
     pub label: Rect,
     /// The length of the part of the label that is shown.
     pub label_bytes: usize,
+    /// The copies of the label, for the parts that a partition has split off.
+    label_copies: Vec<Rect>,
+}
+
+impl GroupSeat {
+    /// The label and its copies.
+    pub fn labels(&self) -> impl Iterator<Item = Rect> {
+        std::iter::once(self.label).chain(self.label_copies.iter().copied())
+    }
 }
 
 /// Places the scene's groups. If their labels would collide or stick out, each keeps only the part before its colon.
@@ -51,7 +60,12 @@ fn place_labeled(plan: &Plan, scene: &Scene, label_length: fn(&str) -> usize) ->
             label = Rect { y: label.y, ..label.within(&area) };
         }
         label = label.within(&plan.bounds.grown(-4.0));
-        seats.push(GroupSeat { group: index, is_second_on_tier, outlines, label, label_bytes });
+
+        let side_at = |rect: &Rect| plan.regions.as_ref().and_then(|regions| regions.side_at(rect.center()));
+        let needs_copy = |it: &&Rect| !is_second_on_tier && side_at(it) != side_at(widest) && it.width >= width + 20.0;
+        let copy_in = |it: &Rect| Rect { x: it.x + 10.0, y: it.bottom() - GROUP_LABEL_HEIGHT - 2.0, ..label };
+        let label_copies = outlines.iter().filter(needs_copy).map(copy_in).collect();
+        seats.push(GroupSeat { group: index, is_second_on_tier, outlines, label, label_bytes, label_copies });
     }
     seats
 }

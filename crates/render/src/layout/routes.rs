@@ -94,15 +94,20 @@ pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
         };
         let offset = if is_upright { toward_source.x } else { toward_source.y };
         let away = if offset > SWITCH.height { -1.0 } else { 1.0 };
-        let mut places = [GATE_TEXT, GATE_WORD].into_iter().flat_map(|Size { width, height }| {
+        let places_for = |Size { width, height }: Size, is_aside: bool| {
             let (aside, below) = ((SWITCH.width + width) / 2.0 + 2.0, (SWITCH.height + height) / 2.0 + 2.0);
-            let (dx, dy) = if is_upright { (aside, 0.0) } else { (0.0, below) };
+            let (dx, dy) = if is_aside { (aside, 0.0) } else { (0.0, below) };
             [away, -away].map(|side| Rect::around(Point::new(x + side * dx, y + side * dy), width, height))
-        });
+        };
+        let mut places = [places_for(GATE_TEXT, is_upright), places_for(GATE_WORD, is_upright)].concat();
+        // Between two sides, room is scarce.
+        if gate.spans_sides(plan) {
+            places.extend(places_for(GATE_WORD, !is_upright));
+        }
         let is_on_border =
             |rect: &Rect| plan.regions.iter().flat_map(|it| &it.borders).any(|&it| rect.is_crossed_by(it));
         let is_free = |rect: &Rect| plan.bounds.encloses(rect) && rect.is_clear_of(&taken) && !is_on_border(rect);
-        gate.text = places.find(is_free);
+        gate.text = places.into_iter().find(is_free);
         taken.extend(gate.text);
     }
     gates

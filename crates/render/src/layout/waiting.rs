@@ -60,7 +60,7 @@ impl Waiting {
         waiting.logs = rows.filter_map(|(node, seat)| Some((node, seat.shelf?.cells))).collect();
 
         let mut taken = layout.taken();
-        taken.extend(groups::place(&layout.plan, scene).iter().map(|group| group.label));
+        taken.extend(groups::place(&layout.plan, scene).iter().flat_map(groups::GroupSeat::labels));
         taken.extend(layout.headings.iter().map(|heading| heading.rect));
         let mut room = Room { stage, layout, taken };
 

@@ -234,7 +234,7 @@ fn is_held(page: &Trace, now_us: u64) -> bool {
 /// Shows figures for the whole run, because rare events need many pages to measure.
 fn gateway_card(oracle: &GatewayOracle, idle_us: u64, world: &World<Node>) -> Card {
     let row = |label, ppm| Row::new(label, percent(ppm)).mark_if(true, Mark::Running);
-    let rows = vec![row("Slow overall", oracle.slow_ppm_after(idle_us)), row("Extra load", oracle.extra_load_ppm())];
+    let rows = vec![row("Total slow", oracle.slow_ppm_after(idle_us)), row("Extra load", oracle.extra_load_ppm())];
     // The ledger learns of this only when a page times out, which takes half a minute on screen.
     let lacks_service = explain_silent_service(world).is_some();
     let status = (lacks_service && world.is_up(GATEWAY)).then(|| Status::new(StatusKind::Trouble, "Degraded"));
