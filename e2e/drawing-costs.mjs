@@ -66,6 +66,6 @@ const into = () => seconds([...NPM, "render", "docs", "--into", "figures"], { ro
 console.log(`render --into, ${FENCES} fences: ${into()} s, and then ${into()} s`);
 
 if (process.argv[2]) {
-  console.log(`D2, a sequence diagram of 12 arrows: ${seconds([process.execPath, "--input-type=module", "-e", D2_SCRIPT], { cwd: process.argv[2] })} s`);
+  console.log(`D2, a sequence diagram of 12 arrows: ${seconds([process.execPath, "-e", D2_SCRIPT], { cwd: process.argv[2] })} s`);
 }
 rmSync(folder, { recursive: true });

@@ -1,4 +1,4 @@
-//! What a still adds to the stage, and what it leaves out.
+//! The marks that a still adds to the stage, and the parts that it leaves out.
 
 use render::layout::annotations::StillMarks;
 
