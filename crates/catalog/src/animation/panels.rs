@@ -60,7 +60,10 @@ impl StillSheet {
                 continue;
             }
             let sheet = Self::in_columns(stills, &sessions, view, size, width, columns);
-            if sheet.smallest_text >= PHONE_TEXT_MIN && sheet.clipped_text.is_none() && sheet.omission.is_none() {
+            let mut panels = stills.iter().zip(&sessions);
+            let is_whole =
+                panels.all(|(still, it)| still.warning(it, Some(view), Some((size.width, size.height))).is_none());
+            if sheet.smallest_text >= PHONE_TEXT_MIN && sheet.clipped_text.is_none() && is_whole {
                 return Ok(sheet);
             }
         }

@@ -1,27 +1,26 @@
 //! Draws the messages of a step as arrows from sender to receiver, and marks the slow and lossy links, for a still.
 
-use view::geometry::{Point, evenly_spaced, stroke_length};
+use view::geometry::{Point, evenly_spaced};
 use view::lens::sequence::Fate;
 use view::{Condition, Link, Stage, shapes};
 
 use super::arrow_ends;
+use super::arrow_paths::{Cover, PITCH, Paths, points_of};
 use super::line_labels::{LabelSpace, LabeledLine, MISLEADING_COST};
 use crate::draw;
 use crate::layout::Layout;
 use crate::layout::annotations::{LinkFault, Overlay, StepArrow, StillMarks};
-use crate::layout::plan::Seat;
-use crate::shapes::bounds::bounding_box;
 use crate::shapes::color::Color;
 use crate::shapes::direction::Direction;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
 
 const AMBER_HUE: u32 = 1;
+/// The least lengths of an arrow that are tried, until all labels have room.
+const LENGTHS_MIN: [f64; 3] = [56.0, 110.0, 160.0];
 const HEAD_LENGTH: f64 = 9.0;
 /// The distance of two opposite arrows from their link.
 const LANE_OFFSET: f64 = 7.0;
-/// The distance between the points of an arrow.
-const PITCH: f64 = 4.0;
 /// The number of points by which an arrow ends before its receiver, if it is in flight or lost on an intact link.
 const SHORTFALL: usize = 5;
 /// The distance between a partition's border and the cross of a message that it stops.
@@ -36,28 +35,53 @@ struct Routed<'a> {
     line: LabeledLine,
 }
 
-/// Draws the arrows between the nodes that are shown, and then their labels. If one would mislead, it draws none.
+/// Draws the arrows between the nodes that are shown, and then their labels. If one would mislead, it draws only the
+/// requester's, or none.
 pub fn draw(still: &StillMarks, stage: &Stage, layout: &Layout) -> Overlay {
     // A ring and an architecture have arrows of their own, and a picture that is scaled down has no text.
     if layout.custom.is_some() || layout.diagram.is_some() || layout.scale < 1.0 {
         return Overlay::default();
     }
-    let mut routed: Vec<Routed<'_>> =
-        still.arrows.iter().filter_map(|arrow| route(arrow, &still.arrows, stage, layout)).collect();
-    spread_ends(&mut routed, stage, layout);
-    let mut overlay = draw_routed(&routed, &still.link_faults, stage, layout);
-    if overlay.clear_count < routed.len() {
-        // An earlier label may have taken the only good place of a later one.
-        routed.reverse();
-        let reversed = draw_routed(&routed, &still.link_faults, stage, layout);
-        if reversed.clear_count > overlay.clear_count {
-            overlay = reversed;
+    let covers: Vec<Cover<'_>> = (0..stage.nodes.len()).map(|node| Cover::of(stage, layout, node)).collect();
+    let all: Vec<&StepArrow> = still.arrows.iter().collect();
+    let direct: Vec<&StepArrow> = still.arrows.iter().filter(|arrow| arrow.touches_requester).collect();
+    let faults = &still.link_faults;
+    let choices = if direct.len() < all.len() { vec![all, direct] } else { vec![all] };
+    let overlay = choices.iter().find_map(|arrows| draw_clearly(arrows, faults, &covers, stage, layout));
+    overlay.unwrap_or_else(|| draw_routed(&[], faults, stage, layout))
+}
+
+/// Draws the arrows, unless one of them would mislead.
+fn draw_clearly(
+    arrows: &[&StepArrow],
+    faults: &[LinkFault],
+    covers: &[Cover<'_>],
+    stage: &Stage,
+    layout: &Layout,
+) -> Option<Overlay> {
+    let ends_of = |arrow: &StepArrow| Some((index_of(stage, &arrow.from)?, index_of(stage, &arrow.to)?));
+    let mut previous = None;
+    for length_min in LENGTHS_MIN {
+        let mut paths = Paths::new(arrows.iter().filter_map(|arrow| ends_of(arrow)), stage);
+        paths.untangle(length_min, covers, stage, layout);
+        if previous.as_ref() == Some(&paths) {
+            continue;
         }
+
+        let route_of = |arrow| route(arrow, ends_of(arrow)?, &paths, covers, stage, layout);
+        let mut routed: Vec<Routed<'_>> = arrows.iter().copied().filter_map(route_of).collect();
+        spread_ends(&mut routed, stage, layout);
+        for _ in 0..2 {
+            let overlay = draw_routed(&routed, faults, stage, layout);
+            if overlay.clear_count == routed.len() {
+                return Some(overlay);
+            }
+            // An earlier label may have taken the only good place of a later one.
+            routed.reverse();
+        }
+        previous = Some(paths);
     }
-    if overlay.clear_count < routed.len() {
-        return draw_routed(&[], &still.link_faults, stage, layout);
-    }
-    overlay
+    None
 }
 
 fn spread_ends(routed: &mut [Routed<'_>], stage: &Stage, layout: &Layout) {
@@ -181,23 +205,23 @@ fn index_of(stage: &Stage, id: &str) -> Option<usize> {
     stage.nodes.iter().position(|node| node.id == id && node.is_drawn())
 }
 
-fn points_of(stage: &Stage, from: usize, to: usize) -> Vec<Point> {
-    let route = shapes::route(stage, from, to);
-    evenly_spaced(&route, (stroke_length(&route) / PITCH) as usize + 2)
-}
-
-fn route<'a>(arrow: &'a StepArrow, all: &[StepArrow], stage: &Stage, layout: &Layout) -> Option<Routed<'a>> {
-    let ends @ (from, to) = (index_of(stage, &arrow.from)?, index_of(stage, &arrow.to)?);
-    let link = points_of(stage, from, to);
-
-    let has_opposite = all.iter().any(|other| other.from == arrow.to && other.to == arrow.from);
+fn route<'a>(
+    arrow: &'a StepArrow,
+    ends @ (from, to): (usize, usize),
+    paths: &Paths,
+    covers: &[Cover<'_>],
+    stage: &Stage,
+    layout: &Layout,
+) -> Option<Routed<'a>> {
+    let link = paths.between(from, to);
+    let has_opposite = paths.has_arrow(to, from);
     let offset = if has_opposite { LANE_OFFSET } else { 0.0 };
     let mut points = Vec::new();
     for (index, &point) in link.iter().enumerate() {
         let (before, after) = (link[index.saturating_sub(1)], link[(index + 1).min(link.len() - 1)]);
         points.push(Direction::between(before, after).step(point, 0.0, offset));
     }
-    let [sender, receiver] = [from, to].map(|node| Cover::of(stage, layout, node));
+    let (sender, receiver) = (&covers[from], &covers[to]);
     points.drain(..points.iter().rposition(|&point| sender.contains(point)).map_or(0, |last| last + 1));
     points.truncate(points.iter().position(|&point| receiver.contains(point)).unwrap_or(points.len()));
 
@@ -221,35 +245,12 @@ fn ink(fate: Fate) -> Color {
     if fate == Fate::Lost { Color::Fault } else { Color::Ink }
 }
 
-/// The area that a node covers, with its token and its status.
-struct Cover<'a> {
-    seat: &'a Seat,
-    parts: Vec<Rect>,
-}
-
-impl<'a> Cover<'a> {
-    fn of(stage: &Stage, layout: &'a Layout, node: usize) -> Self {
-        let seat = &layout.plan.seats[node];
-        let mut parts: Vec<Rect> = draw::node(stage, layout, node).chunks(1).filter_map(bounding_box).collect();
-        // The box of a circle is larger than the circle.
-        parts.retain(|part| seat.detail.has_corners() || !part.contains(seat.body.center()));
-        parts.extend(seat.frame());
-        Self { seat, parts }
-    }
-
-    fn contains(&self, point: Point) -> bool {
-        self.seat.distance(point) < 2.0 || self.parts.iter().any(|part| part.grown(2.0).contains(point))
-    }
-}
-
 fn draw_arrow(out: &mut Drawing, Routed { arrow, line, .. }: &Routed<'_>) {
     let points = &line.points;
     let last = points.len() - 1;
     let tip = points[last];
     let color = ink(arrow.fate);
-    // Fewer points draw the same line.
-    let line = evenly_spaced(&points[..last], (last / 4).max(1));
-    out.line(&line, stroke(color, 1.6).dashed_if(arrow.is_reply));
+    out.line(&smoothed(&points[..last]), stroke(color, 1.6).dashed_if(arrow.is_reply));
 
     if arrow.fate == Fate::Lost {
         let diagonal = |slope: f64| [tip.moved(-4.5, -4.5 * slope), tip.moved(4.5, 4.5 * slope)];
@@ -258,4 +259,16 @@ fn draw_arrow(out: &mut Drawing, Routed { arrow, line, .. }: &Routed<'_>) {
         let corner = |side: f64| Direction::between(points[last - 2], tip).step(tip, -HEAD_LENGTH, side);
         out.polygons(&[vec![tip, corner(4.5), corner(-4.5)]], fill(color));
     }
+}
+
+/// Rounds the corners of a line, and halves the number of its points.
+fn smoothed(points: &[Point]) -> Vec<Point> {
+    const PASSES: usize = 6;
+    let mut points = points.to_vec();
+    for _ in 0..PASSES {
+        for index in 2..points.len() {
+            points[index - 1] = points[index - 1].midpoint(points[index - 2].midpoint(points[index]));
+        }
+    }
+    evenly_spaced(&points, (points.len() / 2).max(1))
 }

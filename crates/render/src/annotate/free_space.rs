@@ -1,6 +1,6 @@
 //! Finds a place for a note that covers nothing.
 
-use view::geometry::{Point, Size, encloses, evenly_spaced, stroke_length};
+use view::geometry::{Point, Size, distance_to_segment, encloses, evenly_spaced, stroke_length};
 
 use crate::shapes::bounds::bounding_box;
 use crate::shapes::color::Color;
@@ -166,7 +166,10 @@ impl FreeSpace {
 
     /// The costs of a free place, besides its distance.
     fn drawbacks(&self, subject: Rect, note: Rect) -> f64 {
-        let covered_points = self.line_points.iter().filter(|&&point| note.contains(point)).count();
+        let own_line = leader(subject, note);
+        let is_covered =
+            |point: &&Point| note.grown(CLEARANCE).contains(**point) || distance_to_segment(**point, own_line) < GRID;
+        let covered_points = self.line_points.iter().filter(is_covered).count();
         let mut cost = LINE_COST * covered_points as f64 + CROSSING_COST * self.crossings(subject, note) as f64;
         if !note.is_clear_of(&self.reserved) {
             cost += RESERVED_COST;
@@ -180,7 +183,7 @@ impl FreeSpace {
         if others().any(|other| other.distance(note.center()) < subject.distance(note.center())) {
             cost += MISLEADING_COST;
         }
-        let line = points_on(&leader(subject, note));
+        let line = points_on(&own_line);
         cost +=
             MISLEADING_COST * others().filter(|other| line.iter().any(|&point| other.contains(point))).count() as f64;
         cost

@@ -8,6 +8,8 @@
 //! For a still, `trim` removes traffic and spare room, `arrows` draws the step's messages and the faults of links, and `clutter` rates the result.
 
 mod arrow_ends;
+mod arrow_paths;
+mod arrow_routes;
 mod arrows;
 pub mod clutter;
 mod cone;

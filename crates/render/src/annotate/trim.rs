@@ -1,6 +1,6 @@
 //! Removes what a still has no use for: traffic, and the room that a running lab keeps for later.
 
-use view::scene::{Arrangement, BoardPart, Cell, CellState, Content, Graph, Headline, Lesson, Scene, Tile};
+use view::scene::{Arrangement, BarRow, BoardPart, Cell, CellState, Content, Graph, Headline, Lesson, Scene, Tile};
 use view::{Condition, Stage};
 
 use crate::layout::annotations::{Annotations, StepArrow, StillMarks};
@@ -31,6 +31,13 @@ pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
         // A blank part stays in a panel if another panel fills it. Without its rows, it would be a bare title.
         if !is_blank(part) {
             remove_spare_rows(&mut part.content);
+        }
+    }
+    scene.headlines.retain(|headline| headline.value != "–");
+    for headline in &mut scene.headlines {
+        // A flat sparkline looks like a slider.
+        if headline.history.array_windows().all(|[a, b]| a == b) {
+            headline.history.clear();
         }
     }
     scene.headlines.splice(0..0, fault_headlines);
@@ -97,9 +104,17 @@ fn is_blank(part: &BoardPart) -> bool {
             }
             Content::Lanes(lanes) => lanes.lanes.iter().all(|lane| lane.spans.is_empty()),
             Content::Ranges(ranges) => ranges.rows.iter().all(|row| row.bars.is_empty() && row.keys.is_empty()),
-            Content::Histogram(columns) => columns.iter().all(|column| column.count == 0),
+            Content::Histogram(columns) => {
+                // Columns that can be pressed compare runs, which takes two.
+                let count_min = if columns.iter().all(|column| column.press.is_some()) { 2 } else { 1 };
+                columns.iter().filter(|column| column.count > 0).count() < count_min
+            }
+            Content::Curve(curve) => {
+                // A line takes two points.
+                curve.series.iter().all(|series| series.points.len() < if series.measured { 1 } else { 2 })
+            }
             Content::Graph(graph) => graph.tiles.iter().all(is_spare_tile),
-            Content::Listing(_) | Content::Curve(_) | Content::Ruler(_) => false,
+            Content::Listing(_) | Content::Ruler(_) => false,
         }
 }
 
@@ -119,7 +134,10 @@ fn remove_spare_rows(content: &mut Content) {
             strips.rows.retain(|row| !row.label.is_empty() || !row.cells.is_empty() || row.capacity.is_some())
         }
         Content::Ranges(ranges) => {
-            ranges.rows.retain(|row| !row.label.is_empty() || !row.bars.is_empty() || !row.keys.is_empty())
+            let has_data = |row: &BarRow| !row.bars.is_empty() || !row.keys.is_empty();
+            ranges.rows.retain(|row| !row.label.is_empty() || has_data(row));
+            // One empty row at the end says as much as several.
+            ranges.rows.truncate(ranges.rows.iter().rposition(has_data).map_or(usize::MAX, |last| last + 2));
         }
         Content::Graph(graph) => shrink_grid(graph),
         Content::Listing(_) | Content::Histogram(_) | Content::Curve(_) | Content::Ruler(_) => {}

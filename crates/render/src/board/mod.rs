@@ -141,11 +141,12 @@ pub(crate) fn draw(out: &mut Drawing, scene: &Scene, around: &Surroundings) -> V
         out.text(Point::new(rect.x, y), &heading, Font::BODY_BOLD, Anchor::Start, Color::Ink);
 
         let picture = picture(part, rect, around);
+        let frame = around.frames.iter().copied().find(|frame| frame.contains(rect.center())).unwrap_or(rect);
         for (row, tie, start) in picture.ties() {
             let is_cut = part.owner.is_some_and(|it| around.cut_links.contains(&(it.min(tie.node), it.max(tie.node))));
             let style = stroke(tie.hue.map_or(Color::Cut, Color::Hue), 2.0);
             let style = if is_cut { style.dotted() } else { style };
-            draw_tie(&mut out.scope((row, tie.node)), start, around.cards[tie.node], style);
+            draw_tie(&mut out.scope((row, tie.node)), start, frame, around.cards[tie.node], style);
         }
         picture.draw(out, &mut hotspots);
     });
@@ -157,8 +158,8 @@ pub(crate) fn draw(out: &mut Drawing, scene: &Scene, around: &Surroundings) -> V
     hotspots
 }
 
-/// Draws a line to a node, if that is on the side where the line starts.
-fn draw_tie(out: &mut Drawing, start: TieStart, card: Rect, style: Style) {
+/// Draws a line from a row to a node. If that is not beside the row, but below, the line starts at the `frame`.
+fn draw_tie(out: &mut Drawing, start: TieStart, frame: Rect, card: Rect, style: Style) {
     const LENGTH_MIN: f64 = 8.0;
     let center = card.center();
     match start {
@@ -169,6 +170,10 @@ fn draw_tie(out: &mut Drawing, start: TieStart, card: Rect, style: Style) {
         TieStart::Right(Point { x, y }) if card.x > x + LENGTH_MIN => {
             let middle = (x + card.x) / 2.0;
             out.path(&[('M', &[x, y]), ('C', &[middle, y, middle, center.y, card.x, center.y])], style);
+        }
+        TieStart::Right(_) if card.y > frame.bottom() + LENGTH_MIN => {
+            let end = Point::new(center.x, card.y);
+            out.line(&[Point::new(frame.grown(-16.0).nearest(end).x, frame.bottom()), end], style);
         }
         _ => {}
     }

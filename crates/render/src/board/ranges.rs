@@ -79,13 +79,7 @@ impl<'a> RangesPicture<'a> {
         } else if bar.state == CellState::Done && text.is_empty() {
             cell::check_mark(out, rect, ink);
         } else if bar.text.is_empty() && !bar.low.0.is_empty() {
-            // Each key is shortened to its first letters.
-            let range = |letters: usize| {
-                [&bar.low.0, &bar.high.0].map(|key| String::from_iter(key.chars().take(letters))).join("–")
-            };
-            if let Some(text) = (1..=3).rev().map(range).find(|text| Font::SMALL.width(text) + 8.0 <= rect.width) {
-                out.text(rect.center(), &text, Font::SMALL, Anchor::Middle, ink);
-            }
+            draw_narrow_keys(out, [&bar.low.0, &bar.high.0], rect, ink);
         }
     }
 
@@ -139,6 +133,21 @@ impl<'a> RangesPicture<'a> {
         let pill = Rect::around(Point::new(x, top), Font::SMALL_BOLD.width(label) + 18.0, 21.0).within(&self.body);
         out.rect(pill, 11.0, fill(Color::Hue(1)).stroke(Color::OnHue, 1.2));
         out.text(pill.center(), label, Font::SMALL_BOLD, Anchor::Middle, Color::OnHue);
+    }
+}
+
+/// Draws the keys of a narrow bar: side by side, one above the other, or shortened to their first letters.
+fn draw_narrow_keys(out: &mut Drawing, keys @ [low, high]: [&str; 2], rect: Rect, ink: Color) {
+    const LINE_HEIGHT: f64 = 13.0;
+    let fits = |text: &str| Font::SMALL.width(text) + 8.0 <= rect.width;
+    let range = |letters: usize| keys.map(|key| String::from_iter(key.chars().take(letters))).join("–");
+    let first_line = format!("{low}–");
+    if !fits(&range(usize::MAX)) && fits(&first_line) && fits(high) && rect.height >= 2.0 * LINE_HEIGHT + 2.0 {
+        for (line, side) in [(first_line.as_str(), -0.5), (high, 0.5)] {
+            out.text(rect.center().moved(0.0, side * LINE_HEIGHT), line, Font::SMALL, Anchor::Middle, ink);
+        }
+    } else if let Some(text) = [usize::MAX, 3, 2, 1].map(range).into_iter().find(|text| fits(text)) {
+        out.text(rect.center(), &text, Font::SMALL, Anchor::Middle, ink);
     }
 }
 

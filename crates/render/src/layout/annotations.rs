@@ -74,6 +74,8 @@ pub struct StepArrow {
     /// The text and the fate of each message, in order.
     pub labels: Vec<(String, Fate)>,
     pub is_reply: bool,
+    /// Whether one of its ends makes a request in the step. If a picture has no room for all arrows, it keeps these.
+    pub touches_requester: bool,
     pub fate: Fate,
 }
 

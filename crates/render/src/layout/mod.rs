@@ -259,7 +259,8 @@ impl Layout {
 
         let gates = routes::gates(&plan, &spec.gates);
         let known_route = |a: usize, b: usize| {
-            if !spec.may_have_label(a, b) && routes::are_neighbors(&plan, a, b) {
+            // In a still, no label travels along a link.
+            if spec.still_arrows.is_some() && routes::are_neighbors(&plan, a, b) {
                 return Some(&[][..]);
             }
             let previous = previous.filter(|previous| previous.gates == gates)?;

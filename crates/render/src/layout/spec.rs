@@ -218,11 +218,6 @@ impl Spec {
         self.still_arrows.as_deref().unwrap_or_default()
     }
 
-    /// Whether the link between two nodes has to keep room for the label of a message.
-    pub fn may_have_label(&self, a: usize, b: usize) -> bool {
-        self.still_arrows.is_none() || self.arrows().iter().any(|arrow| arrow.ends == (a, b) || arrow.ends == (b, a))
-    }
-
     /// The same scene with only some of its nodes. They keep their indices.
     pub fn subset(&self, keeps: &dyn Fn(usize) -> bool) -> Self {
         let mut subset = Self { is_subset: true, ..self.clone() };

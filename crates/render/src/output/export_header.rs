@@ -2,15 +2,21 @@
 //! an animation have the same layout.
 
 use view::geometry::Point;
-use view::scene::Callout;
+use view::scene::{Callout, Headline};
 use view::shapes::Anchor;
 
-use crate::draw::HEADLINE_HEIGHT;
+use crate::draw::{HEADLINE_HEIGHT, headline_text_width};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, Figure};
+use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
 pub const HEADLINE_PITCH: f64 = 192.0;
+/// The height of the row of headlines above a figure's stage, in pixels.
+pub const HEADLINES_HEIGHT: f64 = HEADLINE_HEIGHT + 4.0;
+/// The least and the usual space between two headlines, in pixels.
+const HEADLINE_GAP: f64 = 10.0;
+const ROOMY_HEADLINE_GAP: f64 = 32.0;
 /// The least width of a caption beside the headlines. A narrower caption also has smaller text.
 const WIDE_CAPTION: f64 = 500.0;
 const MARGIN: f64 = 14.0;
@@ -35,6 +41,24 @@ impl Caption {
     pub fn height(self, width: f64, headlines: usize) -> f64 {
         Header::new(width, headlines, self).height
     }
+}
+
+/// The places of a centered row of headlines above a stage of this width. One without a sparkline is as wide as its text.
+pub fn headline_row(headlines: &[Headline], width: f64) -> impl Iterator<Item = Rect> {
+    let count = headlines.len() as f64;
+    let full_width = HEADLINE_PITCH.min(((width - HEADLINE_GAP) / count).floor()) - HEADLINE_GAP;
+    let width_of = move |headline: &Headline| {
+        if headline.history.is_empty() { headline_text_width(headline).ceil().min(full_width) } else { full_width }
+    };
+    let total: f64 = headlines.iter().map(width_of).sum();
+    let gap = ((width - total) / (count + 1.0)).floor().clamp(HEADLINE_GAP, ROOMY_HEADLINE_GAP);
+
+    let mut left = ((width - total - gap * (count - 1.0)) / 2.0).round();
+    headlines.iter().map(move |headline| {
+        let rect = Rect::new(left, -HEADLINES_HEIGHT, width_of(headline), HEADLINE_HEIGHT);
+        left = rect.right() + gap;
+        rect
+    })
 }
 
 /// The layout of the strip, in pixels.

@@ -14,7 +14,7 @@ use crate::draw;
 use crate::layout::annotations::{Annotations, Overflow};
 use crate::layout::{Layout, Viewport};
 pub use crate::output::export_header::Caption;
-use crate::output::export_header::{HEADLINE_PITCH, Header};
+use crate::output::export_header::{HEADLINE_PITCH, Header, headline_row};
 use crate::shapes::bounds;
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Figure, ICON_BOX, StyleClass, push_number};
@@ -350,9 +350,12 @@ impl Canvas {
         };
 
         let pitch = header.headline_pitch;
-        for (index, headline) in headlines.iter().enumerate() {
-            let x = area.width - pitch * (headlines.len() - index) as f64;
-            group(x, header.headlines_top, 1.0, &draw::headline(headline, pitch - 10.0));
+        for (index, (headline, centered)) in headlines.iter().zip(headline_row(headlines, area.width)).enumerate() {
+            let (x, width) = match self.caption {
+                Caption::Shown => (area.width - pitch * (headlines.len() - index) as f64, pitch - 10.0),
+                Caption::Hidden => (centered.x, centered.width),
+            };
+            group(x, header.headlines_top, 1.0, &draw::headline(headline, width));
         }
         if let Some(callout) = &self.callout {
             group(0.0, 0.0, 1.0, &header.caption(callout));

@@ -8,6 +8,7 @@ pub(crate) mod figure;
 pub(crate) mod icons;
 pub(crate) mod identity;
 pub(crate) mod marks;
+pub(crate) mod obstacles;
 pub(crate) mod path;
 pub(crate) mod rect;
 pub(crate) mod text;

@@ -146,7 +146,7 @@ pub fn flatten(d: &str) -> Vec<Vec<Point>> {
 }
 
 /// De Casteljau's algorithm.
-fn on_curve([a, b, c, d]: [Point; 4], share: f64) -> Point {
+pub(crate) fn on_curve([a, b, c, d]: [Point; 4], share: f64) -> Point {
     let [first, second, third] = [a.lerp(b, share), b.lerp(c, share), c.lerp(d, share)];
     first.lerp(second, share).lerp(second.lerp(third, share), share)
 }

@@ -2,12 +2,12 @@
 
 use render::layout::annotations::StepArrow;
 use render::layout::reveal::Part;
-use sim::Map;
+use sim::{Command, Map};
 use view::lens::sequence::Fate;
 
 use super::StoryStep;
 use super::select::select;
-use super::trace::{Message, Trace, Tracer};
+use super::trace::{Message, Trace, Tracer, Trigger};
 use crate::session::Session;
 
 /// A step with more simulation steps, arrows, or labels on one arrow is too busy to read, and gets no arrows.
@@ -53,16 +53,37 @@ pub fn step_arrows(session: &Session, base_step: u64) -> Vec<StepArrow> {
     let mut requested = all.clone();
     requested.retain(|&index| requests[trace.messages[index].sent].is_some_and(|request| request.began > 0));
 
+    // A busier one leaves out their routine traffic, and then all but the requester's own messages.
+    let requesters = requesters_behind(trace);
+    let mut commanded = all.clone();
+    commanded.retain(|&index| !trace.messages[index].is_routine && requesters[trace.messages[index].sent].is_some());
+    let is_requester = |node: usize| requesters.contains(&Some(node));
+    let mut direct = commanded.clone();
+    direct.retain(|&index| is_requester(trace.messages[index].from) || is_requester(trace.messages[index].to));
+
     let arrows_of = |messages: Vec<usize>| {
-        let mut arrows = merged(trace, &messages);
+        let mut arrows = merged(trace, &messages, &is_requester);
         arrows.retain(|arrow| !(reveal.annotations.dims(&arrow.from) && reveal.annotations.dims(&arrow.to)));
         arrows
     };
-    let mut arrows = [all, requested].into_iter().map(arrows_of).find(|it| is_readable(it)).unwrap_or_default();
+    let mut choices = [all, requested, commanded, direct].into_iter().map(arrows_of);
+    let mut arrows = choices.find(|it| !it.is_empty() && is_readable(it)).unwrap_or_default();
     if !reveal.shows(Part::Labels) {
         arrows.iter_mut().for_each(|arrow| arrow.labels.clear());
     }
     arrows
+}
+
+/// For each step of a trace, the node whose request in the trace it follows from.
+fn requesters_behind(trace: &Trace) -> Vec<Option<usize>> {
+    let mut requesters: Vec<Option<usize>> = Vec::new();
+    for step in &trace.steps {
+        requesters.push(match step.trigger {
+            Trigger::Command(Command::Request { .. }, _) => step.node,
+            _ => step.cause.and_then(|cause| *requesters.get(cause)?),
+        });
+    }
+    requesters
 }
 
 fn is_readable(arrows: &[StepArrow]) -> bool {
@@ -73,7 +94,7 @@ fn is_readable(arrows: &[StepArrow]) -> bool {
 }
 
 /// Joins the messages of each direction, and counts the equal ones.
-fn merged(trace: &Trace, messages: &[usize]) -> Vec<StepArrow> {
+fn merged(trace: &Trace, messages: &[usize], is_requester: &dyn Fn(usize) -> bool) -> Vec<StepArrow> {
     let id = |node: usize| trace.nodes.get(&node).map(|it| it.lifeline.id.clone()).unwrap_or_default();
     let mut directions: Map<(usize, usize), Vec<usize>> = Map::new();
     for &index in messages {
@@ -91,6 +112,7 @@ fn merged(trace: &Trace, messages: &[usize]) -> Vec<StepArrow> {
             to: id(to),
             labels: labels(&messages),
             is_reply: indices.iter().all(|&index| trace.is_answer(index)),
+            touches_requester: is_requester(from) || is_requester(to),
             // The arrow reaches as far as any of its messages has.
             fate: messages.iter().map(|message| message.fate).min().unwrap_or(Fate::Delivered),
         });

@@ -98,7 +98,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         op("leave", "Leave", "A consumer commits its offsets and leaves its group.").for_any_node().sent_to(&["c"]),
         op("join", "Join", "A consumer joins its group again.").for_any_node().sent_to(&["c"]),
         op("rewind", "Rewind", "The coordinator moves a group's committed offset back, to replay messages.")
-            .says("rewind group {0} to offset {2} of {1}")
+            .says("rewind consumer group {0} to offset {2} of partition {1}")
             .with(&[
                 ops::number("Group", 1, (1, 4)).at_most("groups"),
                 text("Partition", "t0p0", 5),

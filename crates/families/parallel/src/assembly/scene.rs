@@ -1,6 +1,9 @@
 //! The stage: the merge tree, and the time for each pool size. Where pieces can be joined wrongly or not at all, it also has the contigs
 //! along the genome and the latest join.
 
+use std::rc::Rc;
+
+use algorithms::schedule::Task;
 use lab::prelude::*;
 
 use super::lab::AssemblyLab;
@@ -23,6 +26,8 @@ const CONTIGS: usize = 2;
 #[derive(Clone)]
 pub(super) struct AssemblyScene {
     chart: JobChart,
+    /// The tasks of the latest job. After a crash, the tree shows the work that is lost.
+    tasks: Rc<[Task]>,
     /// The time that the job took with each number of workers.
     times_us: sim::Map<u32, u64>,
     baseline: Baseline<(u32, u64)>,
@@ -96,6 +101,7 @@ impl AssemblyScene {
         let (times_us, baseline) = (sim::Map::new(), Baseline::new());
         Self {
             chart: JobChart::new(1_000_000),
+            tasks: Rc::default(),
             times_us,
             baseline,
             projected: None,
@@ -106,7 +112,7 @@ impl AssemblyScene {
     /// A row per level, and a bar per task that spans the workers whose results it covers.
     fn tree(&self, process: Option<&Process>, pieces: u64) -> BoardPart {
         let mut rows = vec![BarRow::default(); TREE_ROWS];
-        let tasks = process.and_then(|process| process.scheduler.as_ref()).map_or(&[][..], |it| it.tasks());
+        let tasks = &self.tasks;
         let position = |worker: usize| (String::new(), (worker * 1_000 / tasks.len().div_ceil(2)) as u32);
         // Each task's level, and the end of its range of workers.
         let mut shapes: Vec<(usize, usize)> = Vec::new();
@@ -137,9 +143,10 @@ impl AssemblyScene {
             row.label = if level == 0 { "Fragments".into() } else { format!("Merge {level}") };
             // The space does not break, so a narrow window keeps the unit.
             let time = duration(longest_us[level]).replace(' ', "\u{a0}");
-            row.result = Some((Verdict::Neutral, format!("{time}, {} busy", row.bars.len())));
+            row.result = process.map(|_| (Verdict::Neutral, format!("{time}, {} busy", row.bars.len())));
         }
         let title = match pieces {
+            _ if process.is_none() => "Merge tree: lost in the crash".to_owned(),
             _ if tasks.is_empty() => "Merge tree: no job".to_owned(),
             1 => "Merge tree: 1 piece left".to_owned(),
             _ => format!("Merge tree: {pieces} pieces left"),
@@ -167,6 +174,12 @@ impl AssemblyScene {
 impl SceneModel<AssemblyLab> for AssemblyScene {
     fn observe(&mut self, record: &Record<Process>, LabContext { world, oracle, .. }: LabContext<'_, AssemblyLab>) {
         self.chart.observe(record, world);
+        if let Some(process) = world.node(PROCESS) {
+            let tasks = process.scheduler.as_ref().map_or(&[][..], |it| it.tasks());
+            if *self.tasks != *tasks {
+                self.tasks = tasks.into();
+            }
+        }
         self.shows_genome |= can_go_wrong(world.config());
         let measure = || {
             let process = world.node(PROCESS)?;

@@ -27,6 +27,7 @@ use crate::layout::diagram::{Diagram, DiagramArranger, NewArranger, Options, obs
 use crate::layout::plan::Plan;
 use crate::layout::regions::Regions;
 use crate::layout::{Layout, Viewport, nudge};
+use crate::shapes::obstacles::is_blocked;
 use crate::shapes::rect::Rect;
 use fit::Fitted;
 use graph::Graph;
@@ -92,7 +93,7 @@ fn finish(graph: &Graph, fitted: &Fitted, input: &Input, stack_tops: Vec<usize>)
     let mut routes = fitted.routes.clone();
     for (index, (route, edge)) in routes.iter_mut().zip(&graph.edges).enumerate() {
         let has_moved_end = input.moved.iter().any(|&(card, _)| card == edge.from || card == edge.to);
-        if route.points.is_empty() || has_moved_end || detour::is_blocked(&route.points, &moved) {
+        if route.points.is_empty() || has_moved_end || is_blocked(&route.points, &moved) {
             (route.points, route.label) = (detour::route(&plan, (edge.from, edge.to), index), None);
         }
         let segments = (stroke_length(&route.points) / ROUTE_STEP) as usize;

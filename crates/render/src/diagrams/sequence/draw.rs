@@ -39,8 +39,13 @@ pub fn figures(sequence: &Sequence, layout: &Layout, rows: f64, window: Rect) ->
 
     painter.draw_spans(&mut out);
     for (index, content, place) in painter.shown() {
-        if let Content::Gap(_) = content {
-            out.scope(index).rect(Rect { x: 0.0, width: window.width, ..place.block.rect }, 0.0, fill(Color::Veil));
+        let out = &mut out.scope(index);
+        let rect = place.block.rect;
+        match content {
+            Content::Gap(_) => out.rect(Rect { x: 0.0, width: window.width, ..rect }, 0.0, fill(Color::Veil)),
+            // An arrow that arrives in a later step stays visible as it passes the heading.
+            Content::Heading(..) => out.rect(rect, 6.0, fill(Color::Panel).stroke(Color::Line, 1.0)),
+            _ => {}
         }
     }
     for (index, content, _) in painter.shown() {
@@ -178,13 +183,15 @@ impl Painter<'_> {
         let rect = block.rect;
         match content {
             Content::Heading(number, _) => {
-                out.rect(rect, 6.0, fill(Color::Panel).stroke(Color::Line, 1.0));
                 let first_line = Point::new(rect.x + HEADING_INDENT, rect.y + 5.0 + line_height(HEADING_FONT) / 2.0);
                 let disc = Point::new(rect.x + HEADING_INDENT / 2.0, first_line.y);
                 out.circle(disc, 9.5, fill(Color::Accent));
                 out.text(disc, &number.to_string(), CHIP_FONT, Anchor::Middle, Color::Panel);
                 for (index, line) in block.lines.iter().enumerate() {
                     let at = first_line.moved(0.0, index as f64 * line_height(HEADING_FONT));
+                    let width = HEADING_FONT.width(line);
+                    let backing = Rect::around(at.moved(width / 2.0, 0.0), width + 4.0, line_height(HEADING_FONT));
+                    out.scope(index).rect(backing, 0.0, fill(Color::Panel));
                     out.scope(index).text(at, line, HEADING_FONT, Anchor::Start, Color::Ink);
                 }
             }

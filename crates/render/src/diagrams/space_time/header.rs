@@ -109,7 +109,7 @@ impl Header {
             if let Some(hue) = self.hue
                 && !is_down
             {
-                out.rect(body.grown(-2.4), radius, stroke(Color::Hue(hue), 3.2));
+                out.rect(body.grown(-2.4), radius - 2.4, stroke(Color::Hue(hue), 3.2));
             }
             let font = if badge.is_card && Font::NAME.width(&self.name) < badge.width - 12.0 {
                 Font::NAME

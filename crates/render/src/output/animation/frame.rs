@@ -5,19 +5,14 @@ use view::geometry::Point;
 use view::scene::Headline;
 
 use crate::diagrams::space_time::Sheet;
-use crate::draw::{self, HEADLINE_HEIGHT};
+use crate::draw;
 use crate::layout::Layout;
 use crate::layout::annotations::Overlay;
-use crate::output::export_header::HEADLINE_PITCH;
+use crate::output::export_header::headline_row;
 use crate::shapes::bounds;
 use crate::shapes::color::Color;
 use crate::shapes::figure::Figure;
 use crate::shapes::rect::Rect;
-
-/// The height of the row of headlines, which stands above the stage, in pixels.
-pub const HEADLINES_HEIGHT: f64 = HEADLINE_HEIGHT + 4.0;
-/// The space before the first headline, and after each one, in pixels.
-const HEADLINE_GAP: f64 = 10.0;
 
 /// The figures of one moment. The stage's top left corner is the origin.
 #[derive(Clone, Debug)]
@@ -53,19 +48,6 @@ impl Transform {
     fn invert(self, rect: Rect) -> Rect {
         Self { origin: self.origin * (-1.0 / self.scale), scale: 1.0 / self.scale }.apply(rect)
     }
-}
-
-/// The places of a centered row of headlines above a stage of this width. The live figure uses them too.
-pub fn headline_row(headlines: &[Headline], width: f64) -> impl Iterator<Item = Rect> {
-    let count = headlines.len();
-    let pitch = match headlines {
-        [only] if only.history.is_empty() => draw::headline_text_width(only).ceil() + HEADLINE_GAP,
-        _ => HEADLINE_PITCH.min(((width - HEADLINE_GAP) / count as f64).floor()),
-    };
-    let left = ((width + HEADLINE_GAP - pitch * count as f64) / 2.0).round();
-    (0..count).map(move |index| {
-        Rect::new(left + pitch * index as f64, -HEADLINES_HEIGHT, pitch - HEADLINE_GAP, HEADLINE_HEIGHT)
-    })
 }
 
 impl From<Sheet> for Frame {

@@ -23,8 +23,9 @@ mod pose;
 mod recorder;
 mod smil;
 
+pub use super::export_header::{HEADLINES_HEIGHT, headline_row};
 pub use document::{Document, METADATA_NAMESPACE, PictureArea};
-pub use frame::{Frame, HEADLINES_HEIGHT, headline_row};
+pub use frame::Frame;
 pub use panels::{Panel, Panels};
 pub use recorder::Recorder;
 

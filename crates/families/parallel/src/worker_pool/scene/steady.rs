@@ -62,6 +62,9 @@ fn store_tile(workers: &[(usize, Worker)], row: u32) -> Tile {
 /// would look like stages.
 fn graph(pool: Option<&Pool>, workers: &[(usize, Worker)]) -> Graph {
     let mut tiles: Vec<Tile> = workers.iter().map(|&(index, worker)| worker_tile(index, worker)).collect();
+    if pool.is_none() {
+        tiles.iter_mut().for_each(|tile| tile.text = "down".to_owned());
+    }
     let tiles_max = (ROWS * POOL_COLUMNS) as usize;
     if tiles.len() > tiles_max {
         tiles.truncate(tiles_max - 1);
@@ -100,10 +103,14 @@ fn graph(pool: Option<&Pool>, workers: &[(usize, Worker)]) -> Graph {
 }
 
 pub(super) fn scene(pool: Option<&Pool>, config: &Config, measurements: &Measurements) -> Scene {
-    let workers = pool.map(running_workers).unwrap_or_default();
+    let lost_workers = || (0..config.workers as usize).map(|index| (index, Worker::Idle)).collect();
+    let workers = pool.map_or_else(lost_workers, running_workers);
     let busy = workers.iter().filter(|(_, it)| matches!(it, Worker::Fetching(_) | Worker::Storing(_))).count();
     let waiting = workers.iter().filter(|(_, it)| matches!(it, Worker::Waiting(..))).count();
-    let title = format!("{busy} busy, {waiting} waiting for the store");
+    let title = match pool {
+        Some(_) => format!("{busy} busy, {waiting} waiting for the store"),
+        None => "The workers are down".to_owned(),
+    };
 
     let part = flow(title, Content::Graph(graph(pool, &workers)), pool);
     Scene {

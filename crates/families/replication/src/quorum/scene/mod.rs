@@ -323,20 +323,29 @@ impl QuorumScene {
         ]
     }
 
-    /// The links from the latest reader and writer to their quorums.
-    fn wires(drawn: DrawnQuorums<'_>) -> Vec<Wire> {
+    /// The links from the latest reader and writer to their quorums, and plain ones to the other `servers`.
+    fn wires(drawn: DrawnQuorums<'_>, servers: &[usize]) -> Vec<Wire> {
         let read = drawn.read.map(|(client, quorum)| (client, quorum, READ_HUE));
         let write = drawn
             .write
             .map(|write| (write.stored.version.writer.client, &write.quorum, version_hue(write.stored.version)));
 
         let mut wires: Vec<Wire> = Vec::new();
-        for (client, quorum, hue) in read.into_iter().chain(write) {
+        let mut add = |client: NodeId, server: usize, hue| {
+            let wire = Wire { hue, ..Wire::new(client.index(), server) };
+            if !wires.iter().any(|known| (known.from, known.to) == (wire.from, wire.to)) {
+                wires.push(wire);
+            }
+        };
+        let quorums = || read.into_iter().chain(write);
+        for (client, quorum, hue) in quorums() {
             for server in quorum {
-                let wire = Wire { hue, ..Wire::new(client.index(), server.index()) };
-                if !wires.iter().any(|known| (known.from, known.to) == (wire.from, wire.to)) {
-                    wires.push(wire);
-                }
+                add(client, server.index(), hue);
+            }
+        }
+        for (client, ..) in quorums() {
+            for &server in servers {
+                add(client, server, None);
             }
         }
         wires
@@ -444,10 +453,12 @@ impl SceneModel<QuorumLab> for QuorumScene {
         if !world.topology().is_empty() {
             headlines[0] = ledger.latency_headline(world.time_us());
         }
+        let cards: Vec<Card> = world.node_ids().map(|node| self.card(world, node, names)).collect();
+        let servers: Vec<usize> = cards.iter().filter(|card| card.tier == SERVER_TIER).map(|card| card.node).collect();
         Scene {
             flow: Flow::Down,
-            cards: world.node_ids().map(|node| self.card(world, node, names)).collect(),
-            wires: Self::wires(drawn),
+            cards,
+            wires: Self::wires(drawn, &servers),
             groups: Self::groups(drawn, world.config()),
             quorum: (!is_local).then(|| write_quorum(world.config())),
             headlines,

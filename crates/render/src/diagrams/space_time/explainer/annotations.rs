@@ -35,7 +35,11 @@ impl<'a> Painter<'a> {
     pub(super) fn annotated_window(&self, events: &[u32], pause: f64) -> Option<(f64, f64)> {
         let plot = &self.plot;
         let now = self.plot.now.moment;
-        let start = plot.moment(*events.iter().find(|&&event| plot.event(event).annotation.is_some())?);
+        events.iter().find(|&&event| plot.event(event).annotation.is_some())?;
+        let is_kept = |event: u32| {
+            plot.event(event).annotation.is_some() || self.reveal.keeps_full_diagram && self.is_authored(event)
+        };
+        let start = plot.moment(*events.iter().find(|&&event| is_kept(event))?);
         let bounds = events.iter().filter_map(|&event| self.interval(event)).flat_map(|it| [it.from_us, it.until_us]);
         let arrivals = plot.diagram.messages.iter().filter_map(|message| message.due_us);
         let moments = bounds.chain(arrivals).map(|time_us| plot.scale.moment(time_us as f64));

@@ -1,0 +1,156 @@
+//! Finds what the arrows of a still have to avoid on a stage, and keeps their paths.
+
+use view::geometry::{Point, evenly_spaced, stroke_length};
+use view::{Stage, shapes};
+
+use super::arrow_routes::{self, Bundle};
+use crate::draw;
+use crate::layout::plan::Seat;
+use crate::layout::{Layout, groups};
+use crate::shapes::bounds::bounding_box;
+use crate::shapes::figure::Figure;
+use crate::shapes::rect::Rect;
+
+/// The distance between the points of an arrow.
+pub const PITCH: f64 = 4.0;
+/// The distance that a path keeps from the edge of the picture or of its side.
+const MARGIN: f64 = 8.0;
+
+/// The paths between the nodes that exchange messages.
+#[derive(PartialEq)]
+pub struct Paths {
+    /// The sender and the receiver of each arrow.
+    arrows: Vec<(usize, usize)>,
+    /// Each pair of nodes, the lower index first, with the path from that node.
+    pairs: Vec<((usize, usize), Vec<Point>)>,
+}
+
+impl Paths {
+    /// The arrows follow their links.
+    pub fn new(arrows: impl Iterator<Item = (usize, usize)>, stage: &Stage) -> Self {
+        let arrows: Vec<_> = arrows.collect();
+        let mut pairs = Vec::new();
+        for (a, b) in arrows.iter().map(|&(from, to)| (from.min(to), from.max(to))) {
+            if pairs.iter().all(|(ends, _)| *ends != (a, b)) {
+                pairs.push(((a, b), shapes::route(stage, a, b)));
+            }
+        }
+        Self { arrows, pairs }
+    }
+
+    pub fn has_arrow(&self, from: usize, to: usize) -> bool {
+        self.arrows.contains(&(from, to))
+    }
+
+    /// The points of the path between two nodes that have an arrow.
+    pub fn between(&self, from: usize, to: usize) -> Vec<Point> {
+        let pair = self.pairs.iter().find(|(ends, _)| *ends == (from.min(to), from.max(to)));
+        let mut points = pair.map(|(_, path)| spaced(path)).unwrap_or_default();
+        if from > to {
+            points.reverse();
+        }
+        points
+    }
+
+    /// Moves the paths between cards out of the way of each other, and of everything else.
+    pub fn untangle(&mut self, length_min: f64, covers: &[Cover<'_>], stage: &Stage, layout: &Layout) {
+        if !self.pairs.iter().any(|&(ends, _)| may_leave_link(ends, stage, layout)) {
+            return;
+        }
+        let fixed = fixed_obstacles(stage, layout);
+        let mut bundles = Vec::new();
+        for (ends @ (a, b), path) in &self.pairs {
+            let others = stage.shown_nodes().filter(|node| node != a && node != b);
+            let own = [*a, *b].map(|node| covers[node].hull());
+            let is_foreign = |rect: &&Rect| !own.iter().any(|hull| hull.encloses(rect));
+            bundles.push(Bundle {
+                path: path.clone(),
+                cards: may_leave_link(*ends, stage, layout).then_some(own),
+                obstacles: others
+                    .map(|node| covers[node].hull())
+                    .chain(fixed.iter().filter(is_foreign).copied())
+                    .collect(),
+                bounds: layout.plan.shared_box(*a, *b).unwrap_or(layout.plan.bounds).grown(-MARGIN),
+                length_min,
+            });
+        }
+
+        let is_plain = |link: &&view::Link| !self.has_arrow(link.a, link.b) && !self.has_arrow(link.b, link.a);
+        let plain_links = stage.links.iter().filter(|link| stage.shows_link(link)).filter(is_plain);
+        let plain_links: Vec<_> = plain_links.map(|link| shapes::route(stage, link.a, link.b)).collect();
+        arrow_routes::untangle(&mut bundles, &plain_links);
+
+        for (((a, b), path), bundle) in self.pairs.iter_mut().zip(bundles) {
+            if *path != bundle.path {
+                // A hull has room for a token, so its side may be a little away from the card.
+                let first = covers[*a].nearest(bundle.path[0]);
+                let last = covers[*b].nearest(bundle.path[bundle.path.len() - 1]);
+                *path = [&[first], &bundle.path[..], &[last]].concat();
+            }
+        }
+    }
+}
+
+/// An arrow stays on a link between round nodes, and on one with a gate, a queue, a cut or a border.
+fn may_leave_link((a, b): (usize, usize), stage: &Stage, layout: &Layout) -> bool {
+    let (from, to) = (&layout.plan.seats[a], &layout.plan.seats[b]);
+    [from, to].iter().all(|seat| seat.detail.has_corners() || seat.annex.is_some())
+        && from.entrance_from(to).or(to.entrance_from(from)).is_none()
+        && !layout.gates.iter().any(|gate| gate.joins(a, b))
+        && stage.links.iter().all(|link| (link.a, link.b) != (a, b) || link.up())
+        && stage.sites.is_empty()
+}
+
+/// The board, the logs, the gates and all labels outside the cards.
+fn fixed_obstacles(stage: &Stage, layout: &Layout) -> Vec<Rect> {
+    let mut rects: Vec<Rect> = layout.plan.board.iter().flatten().copied().collect();
+    rects.extend(layout.plan.seats.iter().filter_map(|seat| Some(seat.shelf?.room)));
+    rects.extend(layout.gates.iter().map(|gate| gate.switch));
+    rects.extend(layout.headings.iter().map(|heading| heading.rect));
+    rects.extend(draw::gates(stage, layout).iter().filter_map(Figure::text_box));
+    if let Some(scene) = &stage.scene {
+        rects.extend(groups::place(&layout.plan, scene).iter().flat_map(groups::GroupSeat::labels));
+    }
+    rects
+}
+
+/// The points of the link between two nodes.
+pub fn points_of(stage: &Stage, from: usize, to: usize) -> Vec<Point> {
+    spaced(&shapes::route(stage, from, to))
+}
+
+fn spaced(path: &[Point]) -> Vec<Point> {
+    evenly_spaced(path, (stroke_length(path) / PITCH) as usize + 2)
+}
+
+/// The area that a node covers, with its token, its status and its queue.
+pub struct Cover<'a> {
+    seat: &'a Seat,
+    parts: Vec<Rect>,
+}
+
+impl<'a> Cover<'a> {
+    pub fn of(stage: &Stage, layout: &'a Layout, node: usize) -> Self {
+        let seat = &layout.plan.seats[node];
+        let mut parts: Vec<Rect> = draw::node(stage, layout, node).chunks(1).filter_map(bounding_box).collect();
+        // The box of a circle is larger than the circle.
+        parts.retain(|part| seat.detail.has_corners() || !part.contains(seat.body.center()));
+        parts.extend(seat.frame());
+        let queue = stage.scene.iter().flat_map(|scene| &scene.shelves).find(|shelf| shelf.owner == node);
+        parts.extend(queue.and_then(|queue| seat.lane()?.filled_by(queue)));
+        Self { seat, parts }
+    }
+
+    pub fn contains(&self, point: Point) -> bool {
+        self.seat.distance(point) < 2.0 || self.parts.iter().any(|part| part.grown(2.0).contains(point))
+    }
+
+    fn hull(&self) -> Rect {
+        self.parts.iter().fold(self.seat.body, |hull, part| hull.union(part))
+    }
+
+    fn nearest(&self, point: Point) -> Point {
+        let points = self.parts.iter().map(|part| part.nearest(point));
+        points.min_by(|a, b| a.distance(point).total_cmp(&b.distance(point))).unwrap_or(point)
+    }
+}
