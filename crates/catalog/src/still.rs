@@ -180,13 +180,18 @@ impl Still {
         Ok(self.with_caption(&canvas.svg(theme, &picture::title(session, time_us)), session))
     }
 
-    /// Widens a size until a scenario's space-time diagram has room for all of its processes and events.
+    /// Widens a size until a scenario's space-time diagram has room for all of its processes and events. If no width has room
+    /// for all events, it shows the latest at a readable size.
     pub(crate) fn fitting(&self, session: &Session, view: Picture, (mut width, height): (f64, f64)) -> (f64, f64) {
+        let mut least_width = None;
         while view == Picture::SpaceTime && self.base_step.is_some() {
             let sheet = diagram_sheet::whole_run(session, session.time_us() as f64, Some((width, height)));
             width = width.max(sheet.size().width);
-            if !sheet.omits_story || width >= WIDTH_MAX {
+            let least_width = *least_width.get_or_insert(width);
+            if !sheet.omits_story {
                 break;
+            } else if width >= WIDTH_MAX {
+                return (least_width, height);
             }
             width = (width * GROWTH).round().min(WIDTH_MAX);
         }

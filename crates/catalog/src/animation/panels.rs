@@ -144,7 +144,7 @@ fn align_panels(sessions: &mut [Session]) {
         let mut reveal = session.reveal().clone();
         let Some(still) = &mut reveal.annotations.still else { continue };
         still.blank_parts.retain(|part| all.iter().all(|other| other.blank_parts.contains(part)));
-        still.has_blank_shelves = all.iter().all(|other| other.has_blank_shelves);
+        still.blank_shelves.retain(|kind| all.iter().all(|other| other.blank_shelves.contains(kind)));
         still.planned_arrows = all.iter().flat_map(|other| other.arrows.clone()).collect();
         session.set_reveal(reveal);
     }

@@ -28,7 +28,7 @@ const CROWDING_COST: f64 = 14.0;
 const PLAIN_LINK_WEIGHT: f64 = 0.25;
 /// The cost of leaving the link's route, which the animation and the other panels use.
 const REROUTING_COST: f64 = 50.0;
-const SHORTNESS_FACTOR: f64 = 8.0;
+const SHORTNESS_FACTOR: f64 = 14.0;
 /// The cost of a turn by one radian between two points. It grows with the square, so a hook costs more than a wide bow.
 const TURN_COST: f64 = 240.0;
 

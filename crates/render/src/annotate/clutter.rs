@@ -14,8 +14,8 @@ use crate::shapes::rect::Rect;
 /// A shorter arrow is mostly head and label.
 const ARROW_LENGTH_MIN: f64 = 48.0;
 
-/// A link that passes behind a card seems to end there, which is worse than untidy.
-const HIDDEN_LINK_FLAWS: usize = 3;
+/// A link that passes behind a card seems to end there, which is worse than untidy. So are nodes that overlap.
+const SERIOUS_FLAW: usize = 3;
 
 /// The number of stubby arrows, of texts that are shortened or touch another, and of lines that cross a text, a card or another line.
 #[must_use]
@@ -27,6 +27,9 @@ pub fn count(stage: &Stage, layout: &Layout, overlay: &Overlay) -> usize {
     let is_shortened = |figure: &&Figure| matches!(figure, Figure::Text { text, .. } if text.contains('…'));
     let texts: Vec<Rect> = figures.iter().filter_map(Figure::text_box).collect();
     let mut count = figures.iter().filter(is_shortened).count() + count_pairs(&texts, Rect::intersects);
+    if layout.plan.flow == Flow::Mesh && !layout.plan.has_roles {
+        count += circle_flaws(stage, layout, &figures);
+    }
 
     let links = stage.links.iter().filter(|link| stage.shows_link(link) && !overlay.replaces(link));
     let mut lines: Vec<Vec<Point>> = links.map(|link| shapes::route(stage, link.a, link.b)).collect();
@@ -44,9 +47,22 @@ pub fn count(stage: &Stage, layout: &Layout, overlay: &Overlay) -> usize {
     for line in &lines {
         let points = points_on(line);
         let crossed = |areas: &[Rect]| areas.iter().filter(|area| points.iter().any(|&it| area.contains(it))).count();
-        count += crossed(&labels) + HIDDEN_LINK_FLAWS * crossed(&cards);
+        count += crossed(&labels) + SERIOUS_FLAW * crossed(&cards);
     }
     count
+}
+
+/// The number of circles that overlap, or are too small for their name or their label.
+fn circle_flaws(stage: &Stage, layout: &Layout, figures: &[Figure]) -> usize {
+    let is_drawn = |label: &str| figures.iter().any(|it| matches!(it, Figure::Text { text, .. } if text == label));
+    let is_too_small = |&node: &usize| {
+        let (seat, label) = (&layout.plan.seats[node], &stage.nodes[node].label);
+        let lacks_label = seat.badge_width == 0.0 && !label.is_empty() && !is_drawn(label);
+        stage.nodes[node].crowd.is_none() && (lacks_label || draw::has_plate(stage.name(node), seat.body))
+    };
+    let bodies: Vec<Rect> = stage.shown_nodes().map(|node| layout.plan.seats[node].body).collect();
+    let overlaps = count_pairs(&bodies, |a, b| a.center().distance(b.center()) < a.width.midpoint(b.width) + 4.0);
+    SERIOUS_FLAW * overlaps + stage.shown_nodes().filter(is_too_small).count()
 }
 
 fn count_pairs<T>(items: &[T], is_counted: impl Fn(&T, &T) -> bool) -> usize {

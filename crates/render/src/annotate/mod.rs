@@ -20,7 +20,7 @@ mod note;
 mod stage;
 mod trim;
 
-pub use trim::{blank_parts, has_blank_shelves};
+pub use trim::{blank_parts, blank_shelves};
 
 use crate::layout::annotations::Annotator;
 use crate::shapes::bounds::bounding_box;

@@ -1,6 +1,8 @@
 //! Removes what a still has no use for: traffic, and the room that a running lab keeps for later.
 
-use view::scene::{Arrangement, BarRow, BoardPart, Cell, CellState, Content, Graph, Headline, Lesson, Scene, Tile};
+use view::scene::{
+    Arrangement, BarRow, BoardPart, Cell, CellState, Content, Graph, Headline, Lesson, Scene, ShelfKind, Tile,
+};
 use view::{Condition, Stage};
 
 use crate::layout::annotations::{Annotations, StepArrow, StillMarks};
@@ -41,9 +43,7 @@ pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
         }
     }
     scene.headlines.splice(0..0, fault_headlines);
-    if still.has_blank_shelves {
-        scene.shelves.clear();
-    }
+    scene.shelves.retain(|shelf| !still.blank_shelves.contains(&shelf.kind));
     for &index in still.blank_parts.iter().rev() {
         remove_part(scene, index);
     }
@@ -87,11 +87,12 @@ pub fn blank_parts(stage: &Stage) -> Vec<usize> {
     (0..board.len()).filter(|&index| is_blank(&board[index])).collect()
 }
 
-/// Whether no log or queue has an entry.
+/// The kinds of shelves of which none has an entry.
 #[must_use]
-pub fn has_blank_shelves(stage: &Stage) -> bool {
-    let mut shelves = stage.scene.iter().flat_map(|scene| &scene.shelves);
-    shelves.all(|shelf| shelf.cells.is_empty())
+pub fn blank_shelves(stage: &Stage) -> Vec<ShelfKind> {
+    let shelves = stage.scene.as_ref().map_or(&[][..], |scene| &scene.shelves);
+    let is_blank = |kind: &ShelfKind| shelves.iter().all(|shelf| shelf.kind != *kind || shelf.cells.is_empty());
+    [ShelfKind::Log, ShelfKind::Queue].into_iter().filter(is_blank).collect()
 }
 
 fn is_blank(part: &BoardPart) -> bool {

@@ -21,6 +21,7 @@ const BADGE_GAP: f64 = 21.0;
 const PLATE_OVERHANG: f64 = 9.0;
 /// The share of the diameter that text may fill.
 const TEXT_SHARE: f64 = 0.87;
+const LABEL_SHARE: f64 = 0.75;
 /// In a smaller circle, a status takes the place of the name.
 const BADGED_RADIUS_MIN: f64 = 13.0;
 const NAMED_DIAMETER_MIN: f64 = 18.0;
@@ -121,6 +122,8 @@ pub fn draw_name(out: &mut Drawing, name: &str, renames: &Renames, label: &str, 
         60.0.. => (14.0, Font::SMALL),
         _ => (12.0, Font::SMALL),
     };
+    // Below the center, the circle is narrower.
+    let label_font = if label_font.width(label) <= LABEL_SHARE * diameter { label_font } else { Font::SMALL };
     let shows_label =
         !label.is_empty() && diameter >= LABELED_DIAMETER_MIN && label_font.width(label) <= TEXT_SHARE * diameter;
     let offset = if shows_label { size_max / 2.0 + 1.0 } else { 0.0 };
@@ -152,6 +155,8 @@ fn draw_icon_or_name(out: &mut Drawing, node: &Node, name: &str, renames: &Renam
     } else if node.is_renamed || shows_default_name {
         // A row below the circle says more than the label.
         let label = if seat.badge_width > 0.0 && name != node.id { "" } else { &node.label };
+        let is_ringed = node.hue.is_some() && !node.in_charge && node.crowd.is_none();
+        let label = if is_ringed && Font::SMALL.width(label) > LABEL_SHARE * diameter { "" } else { label };
         draw_name(out, name, renames, label, seat.body, ink);
     }
 }

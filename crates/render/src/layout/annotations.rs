@@ -8,6 +8,7 @@ use view::lens::sequence::Fate;
 use view::lens::space_time::SpaceTime;
 
 use view::geometry::Point;
+use view::scene::ShelfKind;
 use view::{Link, Stage};
 
 use super::Layout;
@@ -106,8 +107,8 @@ pub struct StillMarks {
     pub general_loss: Option<String>,
     /// The indices of the parts of the board that are left out, in ascending order.
     pub blank_parts: Vec<usize>,
-    /// Whether the logs and queues are left out, because all are empty.
-    pub has_blank_shelves: bool,
+    /// The kinds of shelves that are left out, because all of that kind are empty.
+    pub blank_shelves: Vec<ShelfKind>,
 }
 
 /// The annotations of one step.

@@ -14,9 +14,13 @@ use crate::shapes::rect::Rect;
 pub const RING_RADIUS: f64 = 215.0;
 /// With less width than this, a node gets no token or status.
 const BADGE_WIDTH_MIN: f64 = 44.0;
+/// The least width in a still, which has room for a row.
+pub const STILL_BADGE_WIDTH_MIN: f64 = 90.0;
 /// The width of a token or status with its full text.
 const BADGE_WIDTH_MAX: f64 = 150.0;
 const BADGED_DIAMETER_MIN: f64 = 28.0;
+/// The size of a small node in a still, relative to the others. It has room for a name.
+const STILL_SMALL_SHARE: f64 = 0.8;
 /// The fewest stage units per unit of run position.
 const MAP_SCALE_MIN: f64 = 0.2;
 
@@ -29,10 +33,14 @@ pub fn plan(spec: &Spec, area: Rect) -> Option<Plan> {
 
     let peers = spec.nodes.iter().filter(|node| !node.small).count().max(4);
     let spacing = 2.0 * RING_RADIUS * scale * (std::f64::consts::PI / peers as f64).sin();
-    let radius = (NODE_RADIUS * scale.sqrt()).min(NODE_RADIUS).min(0.3 * spacing).max(4.0).round();
+    // A still needs no room between its nodes for traffic.
+    let is_still = spec.still_arrows.is_some();
+    let wanted = NODE_RADIUS * if is_still { scale.sqrt().sqrt() } else { scale.sqrt() };
+    let radius = wanted.min(NODE_RADIUS).min(0.3 * spacing).max(4.0).round();
     let mut seats = vec![Seat::new(0, Detail::Round, Rect::default()); spec.nodes.len()];
     for node in &spec.nodes {
         let node_radius = match node.crowd {
+            _ if node.small && is_still => small_radius(radius).max((STILL_SMALL_SHARE * radius).round()),
             _ if node.small => small_radius(radius),
             // A crowd need not stand on one circle, so only its lab knows how much room each node has.
             Some(crowd) => (f64::from(crowd) * scale.min(1.0)).floor().max(radius),

@@ -255,6 +255,12 @@ impl Layout {
             peers::place_notes(&mut plan.seats, plan.nodes_area.grown(-2.0));
         } else if plan.flow == Flow::Mesh {
             mesh::size_badges(&mut plan.seats, plan.bounds);
+            // In a still, a few nodes with another look would seem to be in another state.
+            if spec.still_arrows.is_some()
+                && spec.seated_nodes().any(|it| plan.seats[it.node].badge_width < mesh::STILL_BADGE_WIDTH_MIN)
+            {
+                plan.seats.iter_mut().for_each(|seat| seat.badge_width = 0.0);
+            }
         }
 
         let gates = routes::gates(&plan, &spec.gates);

@@ -255,6 +255,11 @@ impl Reveal {
         self.is_partial() && (has_clocks || !self.keeps_full_diagram)
     }
 
+    /// Whether it belongs to a scenario, whose diagram keeps everything that its lines did in view.
+    pub(crate) const fn is_of_story(&self) -> bool {
+        self.keeps_full_diagram || self.annotations.annotator.is_some()
+    }
+
     /// Shows or hides a part of an explainer's picture.
     pub fn set_part(&mut self, part: Part, is_shown: bool) {
         let parts = self.parts.get_or_insert_default();

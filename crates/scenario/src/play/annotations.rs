@@ -27,6 +27,8 @@ pub struct AnnotationLog {
     majority: Vec<MajorityLine>,
     /// The latest step that `still here` has marked.
     still_step: Option<usize>,
+    /// The steps that consist of a `still here` with a caption.
+    marking_steps: Vec<usize>,
     /// Whether any picture so far has had a quorum.
     has_quorum: bool,
 }
@@ -66,6 +68,9 @@ impl AnnotationLog {
             Statement::Annotate(Annotation::Clear) => self.clear(step),
             Statement::Still => {
                 self.still_step = Some(step);
+                if step == step_count {
+                    self.marking_steps.push(step);
+                }
                 Ok(())
             }
             Statement::Show(items) | Statement::Hide(items) if items.iter().any(|it| matches!(it, Shown::Majority)) => {
@@ -199,7 +204,9 @@ impl AnnotationLog {
         let mut annotations = Annotations::NONE;
         let mut names = Vec::new();
         let mut sentences = Vec::new();
-        for Highlight { found, .. } in self.highlights.iter().filter(|it| it.step == step) {
+        // A mark with a caption shows the picture above it again.
+        let repeats = self.marking_steps.contains(&step) && self.highlights.iter().all(|it| it.step != step);
+        for Highlight { found, .. } in self.highlights.iter().filter(|it| it.step + usize::from(repeats) == step) {
             match &found.value {
                 Found::Subject(subject) => {
                     annotations.highlights.push(subject.clone());

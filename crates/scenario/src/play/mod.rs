@@ -314,6 +314,7 @@ impl<'a> Player<'a> {
 
         self.apply_later_arrangement(line.number, action, later)?;
         let first_attempt = self.performer.playhead.history.attempts.len();
+        let repair_us = self.performer.playhead.scheduled.first().map(|&(at_us, _)| at_us);
         self.performer.perform(action)?;
         draft.described_us = self.performer.moment_of_wait(action);
         if let Action::Timed(_, length_us) = action {
@@ -322,6 +323,14 @@ impl<'a> Player<'a> {
         self.spread_first_write(action, later)?;
         self.settle(action, later)?;
         self.performer.playhead.come_to_rest()?;
+
+        // Requests that have ended under an earlier line's fault are drawn with it.
+        let attempts = &self.performer.playhead.history.attempts[first_attempt..];
+        if let Some(repair_us) = repair_us.filter(|_| !attempts.is_empty() && action.parts().len() == 1)
+            && attempts.iter().all(|attempt| attempt.end.is_some_and(|end| end.time_us < repair_us))
+        {
+            draft.fault_us.get_or_insert(repair_us.saturating_sub(draft.start_us));
+        }
 
         let other_answers = self.check_answers(line.number, first_attempt, draft.base_step);
         self.performer.descriptions.extend(other_answers);

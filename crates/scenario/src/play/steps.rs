@@ -31,7 +31,7 @@ pub struct Draft {
     pub is_authors: bool,
     /// The moment that its caption describes, in µs, if that may be before its end.
     pub described_us: Option<u64>,
-    /// The length of its fault, if it has one, in µs.
+    /// The time from its start to the end of its fault, or of the one that its requests have met, in µs.
     pub fault_us: Option<u64>,
     pub start_us: u64,
     /// The last simulation step before it.

@@ -342,7 +342,8 @@ impl Lister<'_> {
             | Command::Message { .. }
             | Command::Manual(_)
             | Command::Move { .. } => {}
-            _ if has_heading => {}
+            // Without a line, only the remark shows which links are cut.
+            _ if has_heading && !self.cuts_more_links() => {}
             Command::Link { change, .. } => self.add_link_change(change),
             // A request may need a setting, such as the server that its client asks.
             Command::Set { .. } if self.is_request_next() => {}
@@ -370,6 +371,14 @@ impl Lister<'_> {
             count => format!("Each of {count} links {}", describe_link_change(change)),
         };
         self.push(Content::Remark(text, Tone::Plain));
+    }
+
+    fn cuts_more_links(&self) -> bool {
+        let mut commands = self.tracer.trace.steps[..=self.now].iter().rev().filter_map(|step| match &step.trigger {
+            Trigger::Command(_, cut_links) => Some(cut_links),
+            _ => None,
+        });
+        commands.next().zip(commands.next()).is_some_and(|(after, before)| after.iter().any(|it| !before.contains(it)))
     }
 
     fn is_request_next(&self) -> bool {

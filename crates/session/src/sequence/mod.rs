@@ -135,6 +135,6 @@ pub fn still_marks(session: &Session, base_step: u64) -> StillMarks {
         link_faults: link_faults::link_faults(session, &stage),
         general_loss: link_faults::general_loss(session),
         blank_parts: render::annotate::blank_parts(&stage),
-        has_blank_shelves: render::annotate::has_blank_shelves(&stage),
+        blank_shelves: render::annotate::blank_shelves(&stage),
     }
 }

@@ -58,8 +58,9 @@ pub fn step_arrows(session: &Session, base_step: u64) -> Vec<StepArrow> {
     let mut commanded = all.clone();
     commanded.retain(|&index| !trace.messages[index].is_routine && requesters[trace.messages[index].sent].is_some());
     let is_requester = |node: usize| requesters.contains(&Some(node));
-    let mut direct = commanded.clone();
-    direct.retain(|&index| is_requester(trace.messages[index].from) || is_requester(trace.messages[index].to));
+    let is_direct = |it: &Message| !it.is_routine && (is_requester(it.from) || is_requester(it.to));
+    let mut direct = all.clone();
+    direct.retain(|&index| is_direct(&trace.messages[index]));
 
     let arrows_of = |messages: Vec<usize>| {
         let mut arrows = merged(trace, &messages, &is_requester);

@@ -1,6 +1,7 @@
 //! The marks that a still adds to the stage, and the parts that it leaves out.
 
 use render::layout::annotations::StillMarks;
+use view::scene::ShelfKind;
 
 use super::captions;
 use super::stills::{draw, play, texts};
@@ -30,15 +31,53 @@ fn the_machine_of_a_one_machine_lab_shows_only_with_a_fault() {
 
 #[test]
 fn logs_are_left_out_until_one_has_an_entry() {
-    assert!(marks("raft-log: A, B, C\ncrash A").has_blank_shelves);
-    assert!(!marks("raft-log: A, B, C\nelect A\nwrite x=1 to A").has_blank_shelves);
+    assert!(marks("raft-log: A, B, C\ncrash A").blank_shelves.contains(&ShelfKind::Log));
+    assert!(!marks("raft-log: A, B, C\nelect A\nwrite x=1 to A").blank_shelves.contains(&ShelfKind::Log));
 }
 
 #[test]
 fn a_chart_is_left_out_until_it_has_data() {
-    let has_tree = |story| draw(story, None).contains("Merge tree");
-    assert!(has_tree("assembly\nProcess run"));
-    assert!(!has_tree("assembly\ncrash Process"));
+    let has_comparison = |story| draw(story, None).contains("Job time in ms");
+    assert!(!has_comparison("assembly\nwait 3s"));
+    assert!(has_comparison("assembly\nwait 3s\nset workers = 16\nProcess run\nwait 3s"));
+}
+
+#[test]
+fn a_crash_leaves_the_picture_of_the_lost_work() {
+    assert!(shows("assembly\ncrash Process", "Merge tree: lost in the crash"));
+    for lab in ["worker-pool", "work-stealing"] {
+        assert!(shows(&format!("{lab}\nwait 300ms\ncrash Process"), "Worker 1"), "{lab}");
+    }
+}
+
+#[test]
+fn a_request_is_drawn_with_the_timed_fault_that_it_has_met() {
+    let story = "global-transaction-clock: Oslo, Paris, Tokyo\ncrash Oslo for 2s\nOslo deposit 100";
+    assert!(shows(story, "Crashed"));
+    assert!(!shows(&format!("{story}\nwait 3s"), "Crashed"));
+}
+
+#[test]
+fn a_mark_with_a_caption_keeps_the_highlight_above_it() {
+    let is_dimmed = |last: &str| {
+        let (_, session) = play(&format!("{ELECTED}highlight B\n{last}"), None);
+        session.reveal().annotations.dims("n1")
+    };
+    assert!(is_dimmed("still here: B follows."));
+    assert!(!is_dimmed("say: B follows."));
+}
+
+#[test]
+fn an_annotated_diagram_keeps_the_first_event_of_its_story() {
+    let story = "snapshot: Alice, Bob, Carol\nAlice transfer Bob 7\nnote on Alice \"Pays\"\n\
+                 Alice snapshot\nAlice transfer Bob 20\ntake a snapshot";
+    assert!(shows(story, "$7") && shows(story, "$20"));
+}
+
+#[test]
+fn a_read_that_passes_other_cards_has_its_arrows() {
+    let story = "distributed-files\nClient read 5000";
+    assert!(shows(story, "read 5") && shows(story, "chunk 5"));
 }
 
 #[test]

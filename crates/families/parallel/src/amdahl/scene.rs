@@ -143,7 +143,8 @@ impl SceneModel<AmdahlLab> for AmdahlScene {
         }
     }
 
-    fn callout(&self, LabContext { oracle, .. }: LabContext<'_, AmdahlLab>) -> Option<Finding> {
+    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, AmdahlLab>) -> Option<Finding> {
+        world.node(crate::jobs::PROCESS)?;
         let speedup_ppm = oracle.metrics().speedup_ppm;
         let workers = self.job.workers;
         let serial = self.serial()?;

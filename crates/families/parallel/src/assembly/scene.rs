@@ -123,7 +123,7 @@ impl AssemblyScene {
                 _ => (0, task.home + 1),
             };
             shapes.push((level, end));
-            let (hue, state) = match self.chart.taken.iter().find(|(it, _)| it.task == index) {
+            let (hue, state) = match self.chart.taken.iter().find(|(it, _)| it.task == index && process.is_some()) {
                 None => (None, CellState::Hollow),
                 Some((_, false)) => (Some(1), CellState::Active),
                 Some((_, true)) => (Some(0), CellState::Plain),

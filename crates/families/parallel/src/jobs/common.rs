@@ -73,30 +73,34 @@ pub struct JobChart {
     /// Each task that was taken, and whether it has ended.
     pub taken: LastN<(Assignment, bool), 256>,
     pub busy: Level,
+    /// The moment of the crash that has ended the job, in µs. The chart keeps the work up to it.
+    crashed_us: Option<u64>,
 }
 
 impl JobChart {
     /// Creates a chart whose headline covers about `window_us`.
     pub fn new(window_us: u64) -> Self {
-        Self { start_us: 0, taken: LastN::new(), busy: Level::new(window_us / 6) }
+        Self { start_us: 0, taken: LastN::new(), busy: Level::new(window_us / 6), crashed_us: None }
     }
 
     pub fn observe<P: Protocol<Note = Note>>(&mut self, record: &Record<P>, world: &World<P>) {
         if !world.is_up(super::PROCESS) {
-            self.taken.clear();
+            self.crashed_us.get_or_insert(record.time_us);
         }
         for note in record.notes() {
             match *note {
                 Note::Started(_) => {
                     self.start_us = world.clock(super::PROCESS).monotonic_us(record.time_us);
                     self.taken.clear();
+                    self.crashed_us = None;
                 }
                 Note::Took { assignment } => _ = self.taken.push((assignment, false)),
                 Note::Finished(done) => self.taken.iter_mut().filter(|it| it.0 == done).for_each(|it| it.1 = true),
                 Note::Stopped(_) | Note::Slowed | Note::Done => {}
             }
         }
-        self.busy.set(record.time_us, self.taken.iter().filter(|(_, has_ended)| !has_ended).count() as u64);
+        let running = self.taken.iter().filter(|(_, has_ended)| !has_ended && self.crashed_us.is_none());
+        self.busy.set(record.time_us, running.count() as u64);
     }
 
     /// Returns a worker's lane. `look` gives a task's text, hue and state.
@@ -109,6 +113,18 @@ impl JobChart {
         let mut spans = Vec::new();
         for (it, has_ended) in self.taken.iter().filter(|(it, _)| it.worker == worker) {
             let ((text, hue, state), running) = (look(it), !has_ended);
+            if let Some(crashed_us) = self.crashed_us.filter(|_| running) {
+                let lost_us = crashed_us.max(it.start_us).min(it.end_us);
+                spans.push(Span { from: it.start_us, until: lost_us, text, hue, state, running: false });
+                spans.push(Span {
+                    from: lost_us,
+                    until: it.end_us,
+                    text: "lost".into(),
+                    state: SpanState::Next,
+                    ..Span::default()
+                });
+                continue;
+            }
             if it.taken_us < it.start_us {
                 let (from, until) = (it.taken_us, it.start_us);
                 spans.push(Span { from, until, text: "lock".into(), hue: None, state: SpanState::Blocked, running });

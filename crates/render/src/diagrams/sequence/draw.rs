@@ -20,6 +20,7 @@ const HEAD_LENGTH: f64 = 9.0;
 const TOOTH: Size = Size::new(4.0, 12.0);
 /// The hue of a band that waits.
 const WAITING_HUE: u32 = 1;
+const DASHED_HEIGHT_MIN: f64 = 30.0;
 
 struct Painter<'a> {
     sequence: &'a Sequence,
@@ -99,6 +100,10 @@ impl Painter<'_> {
                 SpanKind::Band(Tone::Held(hue)) => fill(Color::Hue(hue)),
                 SpanKind::Band(Tone::Bad) => fill(Color::FaultGround).stroke(Color::Fault, 1.2),
                 SpanKind::Band(_) => fill(Color::Tint(WAITING_HUE)),
+                // Between two adjacent chips, only scraps of the outline would show.
+                SpanKind::Paused | SpanKind::Down if bottom - top < DASHED_HEIGHT_MIN && bottom < self.front => {
+                    continue;
+                }
                 SpanKind::Request => fill(Color::Panel).stroke(Color::Frame, 1.4),
                 SpanKind::Paused => fill(Color::Chip).stroke(Color::Mute, 1.2).dashed_if(true),
                 SpanKind::Down => fill(Color::FaultGround).stroke(Color::Fault, 1.2).dashed_if(true),
@@ -200,7 +205,11 @@ impl Painter<'_> {
                 lines(out, block, LABEL_FONT, Color::Ink);
             }
             Content::Chip(chip) => draw_chip(out, block, chip.tone),
-            Content::Remark(_, Tone::Plain) | Content::Gap(_) => {
+            Content::Remark(_, Tone::Plain) => {
+                out.rect(rect, 5.0, fill(Color::Panel).stroke(Color::Line, 1.0));
+                lines(out, block, REMARK_FONT, Color::Mute);
+            }
+            Content::Gap(_) => {
                 out.rect(rect, 3.0, fill(Color::Ground));
                 lines(out, block, REMARK_FONT, Color::Mute);
             }
@@ -227,7 +236,7 @@ const fn span_width(kind: SpanKind) -> f64 {
 /// Each tooth is a shape of its own, so that an animation adds one at a time.
 fn draw_cut(out: &mut Drawing, x: f64, top: f64, bottom: f64) {
     let period = 2.0 * TOOTH.height;
-    for tooth in 0..((bottom - top) / period).round().max(1.0) as u32 {
+    for tooth in 0..((bottom - top) / period).floor().max(1.0) as u32 {
         let start = Point::new(x - TOOTH.width, top + f64::from(tooth) * period);
         let points = [start, start.moved(2.0 * TOOTH.width, TOOTH.height), start.moved(0.0, period)];
         out.scope(tooth).line(&points, stroke(Color::Fault, 2.0));

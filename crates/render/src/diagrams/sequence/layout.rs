@@ -28,6 +28,8 @@ pub const HEADING_INDENT: f64 = 32.0;
 const SLOPE: f64 = 8.0;
 /// The space between two rows.
 const GAP: f64 = 6.0;
+/// The height that a line along a cut gets for itself, in case nothing happens beside it.
+const CUT_LENGTH_MIN: f64 = 20.0;
 /// The widest chip or note, before it wraps.
 const CHIP_WIDTH_MAX: f64 = 190.0;
 
@@ -176,8 +178,20 @@ impl Layout {
                 let block = Block::new(text, CHIP_FONT, room, Size::new(7.0, 3.0));
                 of_block(self.centered(block, self.size.width / 2.0, top))
             }
-            // A line between two lifelines needs some length, even if nothing else happens.
-            Content::End(span) if sequence.spans[*span].kind == SpanKind::Cut => at(top + GAP),
+            // These need some length, even if nothing else happens.
+            Content::End(span) if matches!(sequence.spans[*span].kind, SpanKind::Cut | SpanKind::Highlight) => {
+                at(top + GAP)
+            }
+            Content::Begin(span) if sequence.spans[*span].kind == SpanKind::Cut => {
+                // Cuts that begin together share their room.
+                let is_cut =
+                    |row: &Row| matches!(row.content, Content::Begin(it) if sequence.spans[it].kind == SpanKind::Cut);
+                if let Some(previous) = index.checked_sub(1).filter(|&previous| is_cut(&sequence.rows[previous])) {
+                    return at(self.places[previous].y);
+                }
+                self.bottom += CUT_LENGTH_MIN;
+                at(top)
+            }
             Content::Begin(_) => Place { block: Block::default(), y: self.bottom + 2.0, bottom: 0.0 },
             Content::End(_) => at(self.bottom),
         }
@@ -228,18 +242,27 @@ impl Layout {
         Block { rect: Rect { y, ..block.rect }, ..block }
     }
 
-    /// Moves each end of a span to the chip or the arrow that follows it on its lifeline.
+    /// Moves each end of a span to the chip or the arrow that follows it on its lifeline. Downtime ends at the chip of its repair.
     fn attach_spans(&mut self, sequence: &Sequence) {
         for (index, row) in sequence.rows.iter().enumerate() {
             let (Content::Begin(span) | Content::End(span)) = row.content else { continue };
             let span = sequence.spans[span];
+            if matches!((&row.content, span.kind), (Content::End(_), SpanKind::Down | SpanKind::Paused))
+                && let Some(previous) = sequence.rows[..index].iter().rposition(|it| it.content.is_visible())
+                && matches!(&sequence.rows[previous].content, Content::Chip(chip) if chip.lifeline == span.lifeline)
+                && sequence.rows[previous].event == row.event
+            {
+                self.places[index].y = self.places[previous].y;
+                continue;
+            }
+
             let mut later = sequence.rows.iter().zip(&self.places).skip(index);
             let Some((next, place)) = later.find(|(next, _)| next.content.is_visible()) else { continue };
             let y = match (&next.content, span.kind) {
                 (_, SpanKind::Cut | SpanKind::Highlight) => continue,
                 (Content::Chip(chip), _) if chip.lifeline == span.lifeline => place.y,
                 (Content::Arrow(arrow) | Content::Departure(arrow), SpanKind::Request)
-                    if sequence.arrows[*arrow].from == span.lifeline =>
+                    if sequence.arrows[*arrow].from == span.lifeline && matches!(row.content, Content::Begin(_)) =>
                 {
                     place.y - 3.0
                 }

@@ -76,6 +76,23 @@ impl Plot<'_> {
         notes
     }
 
+    /// The name of each past stretch in which a process was down. Its header shows a present one.
+    pub(super) fn downtime_notes(&self, viewport: &Viewport, process: u32) -> Vec<Note> {
+        let mut notes = Vec::new();
+        for &[down, up] in self.index.transitions[process as usize].array_windows() {
+            let middle = viewport.place(self.moment(down).midpoint(self.moment(up)));
+            if self.event(down).process_change == ProcessChange::Down && middle > viewport.line_start() {
+                notes.push(Note {
+                    owner: Owner::default().child(("downtime", self.event(down).step)),
+                    text: self.diagram.renames.reword("crashed"),
+                    ink: Color::Fault,
+                    places: [-16.0, 16.0].map(|aside| viewport.spot(middle, self.lane(process) + aside)).into(),
+                });
+            }
+        }
+        notes
+    }
+
     /// Draws each outage as a barrier between the lines that it separates.
     pub(super) fn draw_outages(&self, viewport: &Viewport, labeler: &mut Labeler<'_>) -> Vec<Figure> {
         let mut out = Drawing::default();

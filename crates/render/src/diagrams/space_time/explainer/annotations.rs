@@ -32,21 +32,17 @@ impl<'a> Painter<'a> {
     }
 
     /// The start and length of a window that grows to hold whole spans and arrows, or `None` without annotations.
-    pub(super) fn annotated_window(&self, events: &[u32], pause: f64) -> Option<(f64, f64)> {
+    pub(super) fn annotated_window(&self, events: &[u32], pause: f64, story_start: Option<f64>) -> Option<(f64, f64)> {
         let plot = &self.plot;
         let now = self.plot.now.moment;
-        events.iter().find(|&&event| plot.event(event).annotation.is_some())?;
-        let is_kept = |event: u32| {
-            plot.event(event).annotation.is_some() || self.reveal.keeps_full_diagram && self.is_authored(event)
-        };
-        let start = plot.moment(*events.iter().find(|&&event| is_kept(event))?);
+        let start = plot.moment(*events.iter().find(|&&event| plot.event(event).annotation.is_some())?);
+        let start = story_start.map_or(start, |first| first.min(start));
         let bounds = events.iter().filter_map(|&event| self.interval(event)).flat_map(|it| [it.from_us, it.until_us]);
         let arrivals = plot.diagram.messages.iter().filter_map(|message| message.due_us);
         let moments = bounds.chain(arrivals).map(|time_us| plot.scale.moment(time_us as f64));
         let (first, last) = moments.fold((start, now), |(first, last), it| (first.min(it), last.max(it)));
         let last = last.min(now + PAUSES_AHEAD * pause);
-        // A scenario's picture keeps everything that its lines did in view.
-        let pauses_max = if self.reveal.keeps_full_diagram { f64::INFINITY } else { PAUSES_MAX };
+        let pauses_max = if story_start.is_some() { f64::INFINITY } else { PAUSES_MAX };
         let span = (last - first).clamp(PAUSES_MIN * pause, pauses_max * pause);
         Some((first.max(last - span), span))
     }
@@ -74,8 +70,10 @@ impl<'a> Painter<'a> {
         self.out.figures.extend(top.figures);
         let (taken, mut notes) = labeler.into_unplaced();
         // An explainer's caption names its cut, but a story's may be about something else.
-        if self.reveal.keeps_full_diagram || self.reveal.annotations.annotator.is_some() {
+        if self.reveal.is_of_story() {
             notes.extend(plot.outage_notes(&viewport));
+            notes
+                .extend(self.shown_processes().into_iter().flat_map(|process| plot.downtime_notes(&viewport, process)));
         }
         self.taken.extend(taken);
         notes

@@ -48,7 +48,9 @@ impl<'a> Painter<'a> {
         let is_shown =
             |it: &Message| self.reveal.shows(Part::Messages) && self.is_shown(it.sender) && self.is_shown(it.receiver);
         let messages = self.plot.diagram.messages.iter().filter(|message| is_shown(message));
-        messages.filter_map(|message| Some((message, self.plot.route(&self.viewport, message)?))).collect()
+        let routes = messages.filter_map(|message| Some((message, self.plot.route(&self.viewport, message)?)));
+        // In a scenario's picture, which may stand still, no arrow starts in mid-air.
+        routes.filter(|(_, route)| !self.reveal.is_of_story() || route.from.x >= self.viewport.line_start()).collect()
     }
 
     pub(super) fn draw_arrows(&mut self) {

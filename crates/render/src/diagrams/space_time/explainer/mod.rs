@@ -17,7 +17,7 @@ use view::Condition;
 use view::geometry::{Point, Size};
 use view::lens::comparison::Clock;
 use view::lens::sorting::Sorting;
-use view::lens::space_time::Relation;
+use view::lens::space_time::{Event, ProcessChange, Relation};
 use view::shapes::Anchor;
 
 use super::labels::{Labeler, shorten};
@@ -41,7 +41,9 @@ const MARGIN_EM: f64 = 3.4;
 const INSET_EM: f64 = 2.0;
 /// The least width of a pause, in ems. It holds a vector of three entries.
 const PAUSE_EM: f64 = 3.6;
-/// The most pauses in view.
+/// The width to which a scenario's pauses shrink before its early events go out of view, in ems.
+const PAUSE_MIN_EM: f64 = 1.5;
+/// The most pauses in view, unless a scenario needs more.
 const PAUSES_MAX: f64 = 5.0;
 /// The length of a pause in a diagram that shortens none.
 const DEFAULT_PAUSE_US: f64 = 25_000.0;
@@ -213,15 +215,29 @@ impl<'a> Painter<'a> {
 
         let pause = self.plot.scale.pause().unwrap_or(DEFAULT_PAUSE_US);
         let now = self.plot.now.moment;
-        let (first, span) = self.annotated_window(events, pause).unwrap_or_else(|| {
+        // A story that is too long for its picture shows only its end, but at a readable density.
+        let story_start = self.story_start().filter(|start| (now - start) / pause <= room / (PAUSE_MIN_EM * self.em));
+        let (first, span) = self.annotated_window(events, pause, story_start).unwrap_or_else(|| {
             let span = pause * (room / (PAUSE_EM * self.em)).min(PAUSES_MAX);
-            // A scenario's picture keeps everything that its lines did in view.
-            let first_told = events.iter().find(|&&event| self.reveal.keeps_full_diagram && self.is_authored(event));
-            let span = first_told.map_or(span, |&event| span.max(now - self.plot.moment(event)));
-            (events.first().map_or(now, |&event| self.plot.moment(event)).max(now - span), span)
+            let latest_start = events.first().map_or(now, |&event| self.plot.moment(event)).max(now - span);
+            let first = story_start.map_or(latest_start, |start| start.min(latest_start));
+            (first, span.max(now - first))
         });
         self.viewport.from = first - (start + lead - self.viewport.head()) * span / room;
         self.viewport.until = self.viewport.from + self.viewport.room() * span / room;
+    }
+
+    /// The first moment at which a scenario has done something: an event of its own, or a crash. `None` outside of scenarios.
+    fn story_start(&self) -> Option<f64> {
+        let events = self.plot.diagram.events.iter().take_while(|event| event.step <= self.plot.now.step);
+        let is_told = |(index, event): &(u32, &Event)| {
+            self.is_shown(event.process)
+                && (self.is_authored(*index)
+                    || event.annotation.is_some()
+                    || event.process_change == ProcessChange::Down)
+        };
+        let (first, _) = (0..).zip(events).find(is_told).filter(|_| self.reveal.is_of_story())?;
+        Some(self.plot.moment(first))
     }
 
     fn draw_lines(&mut self) {
