@@ -125,13 +125,13 @@ impl ServiceReport {
     /// Clients that have had no useful result for a while. If that holds for all of them, it names one.
     #[must_use]
     pub fn unserved_clients(&self) -> Vec<sim::NodeId> {
-        match &self.trouble {
-            Some(Trouble { condition: Condition::Outage { clients, .. }, flow, .. }) if clients.is_empty() => {
-                vec![flow.client]
-            }
-            Some(Trouble { condition: Condition::Outage { clients, .. }, .. }) => clients.clone(),
-            _ => Vec::new(),
-        }
+        let Some(Trouble { condition: Condition::Outage { clients, served_otherwise, .. }, flow, .. }) = &self.trouble
+        else {
+            return Vec::new();
+        };
+        let mut unserved = if clients.is_empty() { vec![flow.client] } else { clients.clone() };
+        unserved.retain(|client| !served_otherwise.contains(client));
+        unserved
     }
 
     /// Whether `clients-served` is violated.
@@ -169,6 +169,9 @@ impl ServiceReport {
         match condition {
             Condition::Outage { clients, .. } => match clients.len() {
                 0 => format!("No recent {kind} succeeded"),
+                // Their other work succeeds.
+                1 if self.unserved_clients().is_empty() => format!("No {kind} of {} succeeds", names.list(clients)),
+                count if self.unserved_clients().len() < count => format!("No {kind} of {count} clients succeeds"),
                 1 => format!("No service for {}", names.list(clients)),
                 count => format!("No service for {count} clients"),
             },
@@ -216,7 +219,7 @@ impl ServiceReport {
 
 fn describe_trouble(Trouble { condition, kind, .. }: &Trouble, names: &Names) -> String {
     match *condition {
-        Condition::Outage { ref clients, length_us } => {
+        Condition::Outage { ref clients, length_us, .. } => {
             let whose = match clients.len() {
                 0 => String::new(),
                 1 | 2 => format!(" of {}", names.list(clients)),

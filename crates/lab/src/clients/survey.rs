@@ -13,7 +13,8 @@ use crate::clients::recent::Window;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Condition {
     /// Some flows get no useful result. `clients` is empty if no flow of the kind does.
-    Outage { clients: Vec<NodeId>, length_us: u64 },
+    /// `served_otherwise` are the clients whose other kinds of work have succeeded meanwhile.
+    Outage { clients: Vec<NodeId>, served_otherwise: Vec<NodeId>, length_us: u64 },
     /// Some of the latest results failed or were aborted.
     Failures(Share),
     /// Some of the latest results were degraded.
@@ -151,8 +152,11 @@ impl Survey<'_> {
             }
         }
         let FlowOutage { flow, since_us: first_us } = *outages.iter().min_by_key(|outage| outage.since_us)?;
-        let trouble =
-            |kind, clients, length_us| Trouble { condition: Condition::Outage { clients, length_us }, kind, flow };
+        let trouble = |kind, clients, length_us: u64| {
+            let is_served = |it: &&Account| it.flow.kind != flow.kind && it.served_us > self.now_us - length_us;
+            let served_otherwise = accounts.iter().filter(is_served).map(|account| account.flow.client).collect();
+            Trouble { condition: Condition::Outage { clients, served_otherwise, length_us }, kind, flow }
+        };
 
         // The widest claim that is true: of all work, of one kind, or of one kind at some clients.
         let has_other_kinds = outages.iter().any(|outage| outage.flow.kind != flow.kind);

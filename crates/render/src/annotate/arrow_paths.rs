@@ -21,28 +21,29 @@ const MARGIN: f64 = 8.0;
 pub struct Paths {
     /// The sender and the receiver of each arrow.
     arrows: Vec<(usize, usize)>,
+    /// The ends of the links whose fault gets a label. They have paths too.
+    faulty_links: Vec<(usize, usize)>,
     /// Each pair of nodes, the lower index first, with the path from that node.
     pairs: Vec<((usize, usize), Vec<Point>)>,
 }
 
 impl Paths {
     /// The arrows follow their links.
-    pub fn new(arrows: impl Iterator<Item = (usize, usize)>, stage: &Stage) -> Self {
-        let arrows: Vec<_> = arrows.collect();
+    pub fn new(arrows: Vec<(usize, usize)>, faulty_links: &[(usize, usize)], stage: &Stage) -> Self {
         let mut pairs = Vec::new();
-        for (a, b) in arrows.iter().map(|&(from, to)| (from.min(to), from.max(to))) {
+        for (a, b) in arrows.iter().chain(faulty_links).map(|&(from, to)| (from.min(to), from.max(to))) {
             if pairs.iter().all(|(ends, _)| *ends != (a, b)) {
                 pairs.push(((a, b), shapes::route(stage, a, b)));
             }
         }
-        Self { arrows, pairs }
+        Self { arrows, faulty_links: faulty_links.to_vec(), pairs }
     }
 
     pub fn has_arrow(&self, from: usize, to: usize) -> bool {
         self.arrows.contains(&(from, to))
     }
 
-    /// The points of the path between two nodes that have an arrow.
+    /// The points of the path between two nodes that have an arrow or a fault.
     pub fn between(&self, from: usize, to: usize) -> Vec<Point> {
         let pair = self.pairs.iter().find(|(ends, _)| *ends == (from.min(to), from.max(to)));
         let mut points = pair.map(|(_, path)| spaced(path)).unwrap_or_default();
@@ -53,8 +54,8 @@ impl Paths {
     }
 
     /// Moves the paths between cards out of the way of each other, and of everything else.
-    pub fn untangle(&mut self, length_min: f64, covers: &[Cover<'_>], stage: &Stage, layout: &Layout) {
-        if !self.pairs.iter().any(|&(ends, _)| may_leave_link(ends, stage, layout)) {
+    pub fn untangle(&mut self, length_min: f64, covers: &[Cover<'_>], stage: &Stage, layout: &Layout, bounds: Rect) {
+        if !self.pairs.iter().any(|&(ends, _)| self.may_leave_link(ends, stage, layout)) {
             return;
         }
         let fixed = fixed_obstacles(stage, layout);
@@ -65,17 +66,17 @@ impl Paths {
             let is_foreign = |rect: &&Rect| !own.iter().any(|hull| hull.encloses(rect));
             bundles.push(Bundle {
                 path: path.clone(),
-                cards: may_leave_link(*ends, stage, layout).then_some(own),
+                cards: self.may_leave_link(*ends, stage, layout).then_some(own),
                 obstacles: others
                     .map(|node| covers[node].hull())
                     .chain(fixed.iter().filter(is_foreign).copied())
                     .collect(),
-                bounds: layout.plan.shared_box(*a, *b).unwrap_or(layout.plan.bounds).grown(-MARGIN),
+                bounds: layout.plan.shared_box(*a, *b).unwrap_or(bounds).grown(-MARGIN),
                 length_min,
             });
         }
 
-        let is_plain = |link: &&view::Link| !self.has_arrow(link.a, link.b) && !self.has_arrow(link.b, link.a);
+        let is_plain = |link: &&view::Link| self.pairs.iter().all(|(ends, _)| *ends != (link.a, link.b));
         let plain_links = stage.links.iter().filter(|link| stage.shows_link(link)).filter(is_plain);
         let plain_links: Vec<_> = plain_links.map(|link| shapes::route(stage, link.a, link.b)).collect();
         arrow_routes::untangle(&mut bundles, &plain_links);
@@ -89,16 +90,18 @@ impl Paths {
             }
         }
     }
-}
 
-/// An arrow stays on a link between round nodes, and on one with a gate, a queue, a cut or a border.
-fn may_leave_link((a, b): (usize, usize), stage: &Stage, layout: &Layout) -> bool {
-    let (from, to) = (&layout.plan.seats[a], &layout.plan.seats[b]);
-    [from, to].iter().all(|seat| seat.detail.has_corners() || seat.annex.is_some())
-        && from.entrance_from(to).or(to.entrance_from(from)).is_none()
-        && !layout.gates.iter().any(|gate| gate.joins(a, b))
-        && stage.links.iter().all(|link| (link.a, link.b) != (a, b) || link.up())
-        && stage.sites.is_empty()
+    /// A path stays on a link between round nodes, and on one with a gate, a queue, a border or the mark of a cut.
+    fn may_leave_link(&self, (a, b): (usize, usize), stage: &Stage, layout: &Layout) -> bool {
+        let (from, to) = (&layout.plan.seats[a], &layout.plan.seats[b]);
+        [from, to].iter().all(|seat| seat.detail.has_corners() || seat.annex.is_some())
+            && from.entrance_from(to).or(to.entrance_from(from)).is_none()
+            && !layout.gates.iter().any(|gate| gate.joins(a, b))
+            && !stage.sides.separate(a, b)
+            && (self.faulty_links.contains(&(a, b))
+                || stage.links.iter().all(|link| (link.a, link.b) != (a, b) || link.up()))
+            && stage.sites.is_empty()
+    }
 }
 
 /// The board, the logs, the gates and all labels outside the cards.
@@ -121,6 +124,23 @@ pub fn points_of(stage: &Stage, from: usize, to: usize) -> Vec<Point> {
 
 fn spaced(path: &[Point]) -> Vec<Point> {
     evenly_spaced(path, (stroke_length(path) / PITCH) as usize + 2)
+}
+
+/// Rounds the corners of a line, and halves the number of its points.
+pub fn smoothed(points: &[Point]) -> Vec<Point> {
+    const PASSES: usize = 6;
+    let mut points = points.to_vec();
+    for _ in 0..PASSES {
+        for index in 2..points.len() {
+            points[index - 1] = points[index - 1].midpoint(points[index - 2].midpoint(points[index]));
+        }
+    }
+    evenly_spaced(&points, (points.len() / 2).max(1))
+}
+
+/// The index of the node with this id, if it is drawn.
+pub fn index_of(stage: &Stage, id: &str) -> Option<usize> {
+    stage.nodes.iter().position(|node| node.id == id && node.is_drawn())
 }
 
 /// The area that a node covers, with its token, its status and its queue.

@@ -1,21 +1,21 @@
 //! Draws the messages of a step as arrows from sender to receiver, and marks the slow and lossy links, for a still.
 
-use view::geometry::{Point, evenly_spaced};
+use view::geometry::Point;
 use view::lens::sequence::Fate;
 use view::{Condition, Link, Stage, shapes};
 
 use super::arrow_ends;
-use super::arrow_paths::{Cover, PITCH, Paths, points_of};
+use super::arrow_paths::{Cover, Paths, index_of, points_of, smoothed};
 use super::line_labels::{LabelSpace, LabeledLine, MISLEADING_COST};
+use super::link_faults::{self, FaultLine, ShownFault};
 use crate::draw;
 use crate::layout::Layout;
-use crate::layout::annotations::{LinkFault, Overlay, StepArrow, StillMarks};
+use crate::layout::annotations::{Overlay, StepArrow, StillMarks};
 use crate::shapes::color::Color;
 use crate::shapes::direction::Direction;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
 
-const AMBER_HUE: u32 = 1;
 /// The least lengths of an arrow that are tried, until all labels have room.
 const LENGTHS_MIN: [f64; 3] = [56.0, 110.0, 160.0];
 const HEAD_LENGTH: f64 = 9.0;
@@ -37,33 +37,35 @@ struct Routed<'a> {
 
 /// Draws the arrows between the nodes that are shown, and then their labels. If one would mislead, it draws only the
 /// requester's, or none.
-pub fn draw(still: &StillMarks, stage: &Stage, layout: &Layout) -> Overlay {
+pub fn draw(still: &StillMarks, stage: &Stage, layout: &Layout, bounds: Rect) -> Overlay {
     // A ring and an architecture have arrows of their own, and a picture that is scaled down has no text.
     if layout.custom.is_some() || layout.diagram.is_some() || layout.scale < 1.0 {
         return Overlay::default();
     }
     let covers: Vec<Cover<'_>> = (0..stage.nodes.len()).map(|node| Cover::of(stage, layout, node)).collect();
+    let faults = link_faults::shown(&still.link_faults, stage);
     let all: Vec<&StepArrow> = still.arrows.iter().collect();
     let direct: Vec<&StepArrow> = still.arrows.iter().filter(|arrow| arrow.touches_requester).collect();
-    let faults = &still.link_faults;
-    let choices = if direct.len() < all.len() { vec![all, direct] } else { vec![all] };
-    let overlay = choices.iter().find_map(|arrows| draw_clearly(arrows, faults, &covers, stage, layout));
-    overlay.unwrap_or_else(|| draw_routed(&[], faults, stage, layout))
+    let mut choices = vec![all, direct, Vec::new()];
+    choices.dedup_by_key(|arrows| arrows.len());
+    choices.iter().find_map(|arrows| draw_clearly(arrows, &faults, &covers, stage, layout, bounds)).unwrap_or_default()
 }
 
 /// Draws the arrows, unless one of them would mislead.
 fn draw_clearly(
     arrows: &[&StepArrow],
-    faults: &[LinkFault],
+    faults: &[ShownFault<'_>],
     covers: &[Cover<'_>],
     stage: &Stage,
     layout: &Layout,
+    bounds: Rect,
 ) -> Option<Overlay> {
     let ends_of = |arrow: &StepArrow| Some((index_of(stage, &arrow.from)?, index_of(stage, &arrow.to)?));
+    let faulty_links: Vec<_> = faults.iter().map(|fault| fault.ends).collect();
     let mut previous = None;
     for length_min in LENGTHS_MIN {
-        let mut paths = Paths::new(arrows.iter().filter_map(|arrow| ends_of(arrow)), stage);
-        paths.untangle(length_min, covers, stage, layout);
+        let mut paths = Paths::new(arrows.iter().filter_map(|arrow| ends_of(arrow)).collect(), &faulty_links, stage);
+        paths.untangle(length_min, covers, stage, layout, bounds);
         if previous.as_ref() == Some(&paths) {
             continue;
         }
@@ -71,8 +73,9 @@ fn draw_clearly(
         let route_of = |arrow| route(arrow, ends_of(arrow)?, &paths, covers, stage, layout);
         let mut routed: Vec<Routed<'_>> = arrows.iter().copied().filter_map(route_of).collect();
         spread_ends(&mut routed, stage, layout);
+        let faults: Vec<FaultLine> = faults.iter().filter_map(|fault| fault.line(&paths, covers, stage)).collect();
         for _ in 0..2 {
-            let overlay = draw_routed(&routed, faults, stage, layout);
+            let overlay = draw_routed(&routed, &faults, stage, layout, bounds);
             if overlay.clear_count == routed.len() {
                 return Some(overlay);
             }
@@ -96,7 +99,7 @@ fn spread_ends(routed: &mut [Routed<'_>], stage: &Stage, layout: &Layout) {
     }
 }
 
-fn draw_routed(routed: &[Routed<'_>], faults: &[LinkFault], stage: &Stage, layout: &Layout) -> Overlay {
+fn draw_routed(routed: &[Routed<'_>], faults: &[FaultLine], stage: &Stage, layout: &Layout, bounds: Rect) -> Overlay {
     let mut overlay = Overlay::default();
     if routed.is_empty() && faults.is_empty() {
         return overlay;
@@ -105,15 +108,20 @@ fn draw_routed(routed: &[Routed<'_>], faults: &[LinkFault], stage: &Stage, layou
     overlay.arrow_lines = routed.iter().map(|it| it.line.points.clone()).collect();
 
     let mut out = Drawing::default();
-    let faulty: Vec<_> =
-        faults.iter().filter_map(|fault| draw_link_fault(&mut out, fault, &overlay, stage, layout)).collect();
+    for fault in faults.iter().filter(|fault| !routed.iter().any(|arrow| fault.joins(arrow.ends))) {
+        fault.draw(&mut out.scope(fault.ends));
+    }
     for link in stage.links.iter().filter(|link| !link.up() && overlay.replaces(link) && stage.shows_link(link)) {
         // A cut keeps its mark, unless an arrow ends in a cross there. The arrows show which direction works.
         let is_lost_here =
             |it: &Routed<'_>| it.arrow.fate == Fate::Lost && [(link.a, link.b), (link.b, link.a)].contains(&it.ends);
-        if !routed.iter().any(is_lost_here) {
+        if !routed.iter().any(is_lost_here) && !faults.iter().any(|fault| fault.joins((link.a, link.b))) {
             draw::cut_mark(&mut out, stage, &Link { forward: false, backward: false, ..*link });
         }
+    }
+    for fault in faults.iter().filter(|fault| !routed.iter().any(|arrow| fault.joins(arrow.ends))) {
+        overlay.replaced_links.push(fault.ends);
+        overlay.arrow_lines.push(fault.line.points.clone());
     }
     for arrow in routed {
         draw_arrow(&mut out.scope((&arrow.arrow.from, &arrow.arrow.to)), arrow);
@@ -121,47 +129,17 @@ fn draw_routed(routed: &[Routed<'_>], faults: &[LinkFault], stage: &Stage, layou
     // An arrow passes through the gates and queues on its link.
     out.figures.extend(draw::gates(stage, layout));
 
-    let mut space = LabelSpace::new(stage, layout);
+    let mut unlabeled = stage.links.clone();
+    unlabeled.retain(|link| !faults.iter().any(|fault| fault.joins((link.a, link.b))));
+    let mut space = LabelSpace::new(stage, layout, bounds, &unlabeled);
     space.taken.extend(routed.iter().filter_map(|it| Some(Rect::around(*it.line.points.last()?, 12.0, 12.0))));
     let plain_links = stage.links.iter().filter(|link| stage.shows_link(link) && !overlay.replaces(link));
     space.avoided.extend(plain_links.flat_map(|link| points_of(stage, link.a, link.b)));
     overlay.clear_count = draw_labels(&mut out, routed, &mut space, stage, layout);
-    for (index, (line, ground)) in faulty.iter().enumerate() {
-        if let Some((rect, _)) = space.place(line, &[]) {
-            space.draw(&mut out.scope(("fault", index)), line, rect, *ground);
-        }
+    for fault in faults {
+        fault.draw_label(&mut out.scope(("fault", fault.ends)), &mut space);
     }
     Overlay { notes: out.figures, ..overlay }
-}
-
-/// Draws a faulty link, unless a partition or an arrow hides it. Returns its line, and the background of its label.
-fn draw_link_fault(
-    out: &mut Drawing,
-    fault: &LinkFault,
-    overlay: &Overlay,
-    stage: &Stage,
-    layout: &Layout,
-) -> Option<(LabeledLine, Color)> {
-    let (a, b) = (index_of(stage, &fault.ends[0])?, index_of(stage, &fault.ends[1])?);
-    let mut points = points_of(stage, a, b);
-    let covers: Vec<Cover<'_>> = stage.shown_nodes().map(|node| Cover::of(stage, layout, node)).collect();
-    points.retain(|&point| !covers.iter().any(|cover| cover.contains(point)));
-    if stage.sides.separate(a, b) || points.len() < 2 {
-        return None;
-    }
-
-    let (style, ink, ground) = if fault.is_cut {
-        (stroke(Color::Fault, 1.6).dotted(), Color::Fault, Color::FaultGround)
-    } else {
-        (stroke(Color::Hue(AMBER_HUE), 2.6), Color::Ink, Color::WaitGround)
-    };
-    if !overlay.replaced_links.iter().any(|&ends| ends == (a, b) || ends == (b, a)) {
-        // The line is interrupted where it passes behind a node.
-        for stretch in points.chunk_by(|from, to| from.distance(*to) < 2.0 * PITCH) {
-            out.scope(&fault.ends).line(stretch, style);
-        }
-    }
-    Some((LabeledLine { points, rows: vec![(fault.text.clone(), ink)] }, ground))
 }
 
 /// Returns the number of arrows that cross no card, and have a clear label or need none.
@@ -201,10 +179,6 @@ fn crosses_card(arrow: &Routed<'_>, stage: &Stage, layout: &Layout) -> bool {
     areas.any(|area| arrow.line.points.iter().any(|&point| area.contains(point)))
 }
 
-fn index_of(stage: &Stage, id: &str) -> Option<usize> {
-    stage.nodes.iter().position(|node| node.id == id && node.is_drawn())
-}
-
 fn route<'a>(
     arrow: &'a StepArrow,
     ends @ (from, to): (usize, usize),
@@ -236,6 +210,10 @@ fn route<'a>(
         (Fate::Lost, None) if stage.nodes[to].condition == Condition::Crashed => points.len().saturating_sub(2),
         (Fate::Lost, None) | (Fate::InFlight, _) => points.len() - SHORTFALL.min(points.len() / 5),
     };
+    // Right at a border, a cross would have no line.
+    if arrow.fate == Fate::Lost && border.is_some() && length < SHORTFALL {
+        return None;
+    }
     points.truncate(length.max(3));
     let rows = arrow.labels.iter().map(|(text, fate)| (text.clone(), ink(*fate))).collect();
     (points.len() >= 3).then_some(Routed { arrow, ends, line: LabeledLine { points, rows } })
@@ -259,16 +237,4 @@ fn draw_arrow(out: &mut Drawing, Routed { arrow, line, .. }: &Routed<'_>) {
         let corner = |side: f64| Direction::between(points[last - 2], tip).step(tip, -HEAD_LENGTH, side);
         out.polygons(&[vec![tip, corner(4.5), corner(-4.5)]], fill(color));
     }
-}
-
-/// Rounds the corners of a line, and halves the number of its points.
-fn smoothed(points: &[Point]) -> Vec<Point> {
-    const PASSES: usize = 6;
-    let mut points = points.to_vec();
-    for _ in 0..PASSES {
-        for index in 2..points.len() {
-            points[index - 1] = points[index - 1].midpoint(points[index - 2].midpoint(points[index]));
-        }
-    }
-    evenly_spaced(&points, (points.len() / 2).max(1))
 }

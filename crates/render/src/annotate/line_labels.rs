@@ -1,8 +1,8 @@
 //! Places labels on or beside the arrows and links of a still.
 
-use view::Stage;
 use view::geometry::{Point, Size};
 use view::shapes::{self, Anchor};
+use view::{Link, Stage};
 
 use super::free_space::points_on;
 use crate::draw;
@@ -27,6 +27,8 @@ const LEADER_GAP_MIN: f64 = 7.0;
 const AMBIGUITY_MARGIN: f64 = 5.0;
 /// The cost of an ambiguous label, in units of distance.
 pub const MISLEADING_COST: f64 = 60.0;
+/// The cost of a label that would cover all of its own line.
+const COVER_COST: f64 = 24.0;
 /// The cost of a label that covers a link without an arrow, and of one that covers the border of a partition.
 const LINE_COST: f64 = 15.0;
 const BORDER_COST: f64 = 35.0;
@@ -48,7 +50,8 @@ pub struct LabelSpace {
 }
 
 impl LabelSpace {
-    pub fn new(stage: &Stage, layout: &Layout) -> Self {
+    /// `marked_cuts` are the links that may have the mark of a cut.
+    pub fn new(stage: &Stage, layout: &Layout, bounds: Rect, marked_cuts: &[Link]) -> Self {
         let mut taken: Vec<Rect> = draw::resting(stage, layout).iter().filter_map(Figure::text_box).collect();
         for node in stage.shown_nodes() {
             let seat = &layout.plan.seats[node];
@@ -59,7 +62,7 @@ impl LabelSpace {
         taken.extend(layout.gates.iter().map(|gate| gate.switch));
         taken.extend(layout.plan.board.iter().flatten());
         taken.extend(layout.headings.iter().map(|heading| heading.rect));
-        taken.extend(stage.links.iter().filter_map(|link| draw::cut_box(stage, link)));
+        taken.extend(marked_cuts.iter().filter_map(|link| draw::cut_box(stage, link)));
         if let Some(scene) = &stage.scene {
             taken.extend(groups::place(&layout.plan, scene).iter().flat_map(groups::GroupSeat::labels));
             taken.extend(draw::label_boxes(stage, scene, layout, stage.time_us as f64));
@@ -67,7 +70,7 @@ impl LabelSpace {
 
         let borders = layout.plan.regions.iter().flat_map(|regions| &regions.borders);
         let borders = borders.flat_map(|border| points_on(border)).collect();
-        Self { bounds: layout.plan.bounds, taken, avoided: Vec::new(), borders }
+        Self { bounds, taken, avoided: Vec::new(), borders }
     }
 
     /// The best free place for a line's label, and its cost. `arrows` are the lines that it could be taken for.
@@ -105,7 +108,7 @@ impl LabelSpace {
             return None;
         }
 
-        let mut cost = 1.5 * gap;
+        let mut cost = 1.5 * gap + COVER_COST * covered as f64 / own.points.len() as f64;
         for other in arrows.iter().filter(|other| !std::ptr::eq(**other, own)) {
             // An arrow with the same label only must not be nearer.
             let distance_min = if other.rows == own.rows { gap.max(1.0) } else { gap + AMBIGUITY_MARGIN };

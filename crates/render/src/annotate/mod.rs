@@ -5,7 +5,8 @@
 //!
 //! In a full picture, a note goes below. A highlight leaves out the messages between dimmed nodes.
 //!
-//! For a still, `trim` removes traffic and spare room, `arrows` draws the step's messages and the faults of links, and `clutter` rates the result.
+//! For a still, `trim` removes traffic and spare room, `arrows` draws the step's messages, `link_faults` the faults of links,
+//! and `clutter` rates the result.
 
 mod arrow_ends;
 mod arrow_paths;
@@ -16,6 +17,7 @@ mod cone;
 mod diagram;
 mod free_space;
 mod line_labels;
+mod link_faults;
 mod note;
 mod stage;
 mod trim;

@@ -13,14 +13,19 @@ use crate::shapes::figure::{Drawing, Figure};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
-/// The room for notes below a picture that may grow.
+/// The room for notes and arrows below a picture that may grow.
 const ROOM_BELOW: f64 = 60.0;
 
 pub fn draw(annotations: &Annotations, stage: &Stage, layout: &Layout, overflow: Overflow) -> Overlay {
     if stage.nodes.len() != layout.plan.seats.len() {
         return Overlay::default();
     }
-    let mut overlay = annotations.still.as_ref().map(|still| arrows::draw(still, stage, layout)).unwrap_or_default();
+    let mut bounds = layout.plan.bounds;
+    if overflow == Overflow::Below {
+        bounds.height += ROOM_BELOW;
+    }
+    let mut overlay =
+        annotations.still.as_ref().map(|still| arrows::draw(still, stage, layout, bounds)).unwrap_or_default();
     let (notes, near_notes) = notes(annotations, stage, layout, overflow, &overlay.notes);
     overlay.notes.extend(notes);
     overlay.clear_count += near_notes;

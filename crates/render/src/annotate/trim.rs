@@ -151,7 +151,9 @@ fn is_spare_tile(tile: &Tile) -> bool {
 
 /// Removes the rows of a grid that are above or below all of its tiles.
 fn shrink_grid(graph: &mut Graph) {
-    let used = || graph.tiles.iter().filter(|tile| !is_spare_tile(tile)).map(|tile| tile.at.1);
+    // A small tile is drawn even if it is empty.
+    let is_used = |tile: &&Tile| tile.small || !is_spare_tile(tile);
+    let used = || graph.tiles.iter().filter(is_used).map(|tile| tile.at.1);
     let (Some(first), Some(last)) = (used().min(), used().max()) else { return };
     let Arrangement::Grid { rows, .. } = &mut graph.arrangement else { return };
 

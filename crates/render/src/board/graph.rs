@@ -90,12 +90,25 @@ impl<'a> GraphPicture<'a> {
         // In a ring, arrows run inside the tiles between their ends.
         let inward = if self.graph.arrangement == Arrangement::Ring { 0.8 } else { 0.0 };
         let aim = |other: &Rect| shapes::along(&[other.center(), self.body.center()], inward);
-        let start = edge(from.grown(inward * 8.0), aim(to));
+        let mut start = edge(from.grown(inward * 8.0), aim(to));
         let mut end = edge(to.grown(2.0 + inward * 6.0), aim(from));
         // A shallow arrow would vanish behind the neighbor of its target.
         let is_neighbor = |tile: &Rect| tile != to && (tile.y - to.y).abs() < 1.0;
         if from.bottom() < to.y && self.tiles.iter().any(|tile| is_neighbor(tile) && tile.grown(2.0).contains(end)) {
             end = Point::new(to.center().x, to.y - 2.0);
+        }
+
+        // So would a steep one, at either end.
+        let is_hidden = |own: &Rect, end: Point, other: Point| {
+            let near = Direction::between(end, other).step(end, 12.0, 0.0);
+            let mut column = self.tiles.iter().filter(|tile| *tile != own && (tile.x - own.x).abs() < 1.0);
+            column.any(|tile| tile.grown(3.0).contains(near))
+        };
+        if from.right() < to.x && is_hidden(to, end, start) {
+            end = Point::new(to.x - 2.0, to.center().y);
+        }
+        if from.right() < to.x && is_hidden(from, start, end) {
+            start = Point::new(from.right(), from.center().y);
         }
 
         let (color, weight) = match arrow.state {

@@ -73,7 +73,9 @@ impl<'a> RangesPicture<'a> {
         out.text(rect.center(), text, Font::SMALL_BOLD, Anchor::Middle, ink);
 
         let widest_key = Font::SMALL.width(&bar.low.0).max(Font::SMALL.width(&bar.high.0));
-        if Font::SMALL_BOLD.width(text) + 2.0 * widest_key + 20.0 <= rect.width {
+        // Two keys with little between them would read as a phrase.
+        let gap_min = if bar.text.is_empty() && widest_key > 0.0 { 50.0 } else { Font::SMALL_BOLD.width(text) + 20.0 };
+        if gap_min + 2.0 * widest_key <= rect.width {
             out.text(Point::new(rect.x + 7.0, rect.center().y), &bar.low.0, Font::SMALL, Anchor::Start, ink);
             out.text(Point::new(rect.right() - 7.0, rect.center().y), &bar.high.0, Font::SMALL, Anchor::End, ink);
         } else if bar.state == CellState::Done && text.is_empty() {
@@ -139,7 +141,7 @@ impl<'a> RangesPicture<'a> {
 /// Draws the keys of a narrow bar: side by side, one above the other, or shortened to their first letters.
 fn draw_narrow_keys(out: &mut Drawing, keys @ [low, high]: [&str; 2], rect: Rect, ink: Color) {
     const LINE_HEIGHT: f64 = 13.0;
-    let fits = |text: &str| Font::SMALL.width(text) + 8.0 <= rect.width;
+    let fits = |text: &str| Font::SMALL.width(text) + 4.0 <= rect.width;
     let range = |letters: usize| keys.map(|key| String::from_iter(key.chars().take(letters))).join("–");
     let first_line = format!("{low}–");
     if !fits(&range(usize::MAX)) && fits(&first_line) && fits(high) && rect.height >= 2.0 * LINE_HEIGHT + 2.0 {

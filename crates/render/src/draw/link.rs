@@ -68,15 +68,19 @@ pub fn draw_cut_mark(out: &mut Drawing, stage: &Stage, link: &Link) {
 /// Marks a cut at a share of its link's route, if there is one.
 fn draw_cut(out: &mut Drawing, link: &Link, route: &[Point], share: Option<f64>, weight: f64) {
     let Some(share) = share else { return };
-    for offset in [-3.5, 3.5] {
-        let ends = [-1.0, 1.0].map(|side| beside(route, share, offset + 3.0 * side, 8.0 * side));
-        out.line(&ends, stroke(Color::Fault, 2.4 * weight));
-    }
+    draw_slashes(out, route, share, weight);
     // A one-way cut has an arrow in the direction that works.
     if link.forward != link.backward {
         let ahead = if link.forward { 1.0 } else { -1.0 };
         let corners = [(-6.0, 6.0), (7.0, 0.0), (-6.0, -6.0)].map(|(x, y)| beside(route, 1.0 - share, x * ahead, y));
         out.line(&corners, fill(Color::Ink));
+    }
+}
+
+pub fn draw_slashes(out: &mut Drawing, route: &[Point], share: f64, weight: f64) {
+    for offset in [-3.5, 3.5] {
+        let ends = [-1.0, 1.0].map(|side| beside(route, share, offset + 3.0 * side, 8.0 * side));
+        out.line(&ends, stroke(Color::Fault, 2.4 * weight));
     }
 }
 

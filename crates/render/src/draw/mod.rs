@@ -27,7 +27,7 @@ pub(crate) use halo::parallel;
 pub(crate) use headline::headline_text_width;
 pub use headline::{HEADLINE_HEIGHT, headline};
 pub use legend::{NodeSign, message_legend, message_sign, node_sign, outcome_legend};
-pub(crate) use link::{cut_box, draw_cut_mark as cut_mark};
+pub(crate) use link::{cut_box, draw_cut_mark as cut_mark, draw_slashes as cut_slashes};
 pub(crate) use round::has_plate;
 
 use crate::board::Surroundings;

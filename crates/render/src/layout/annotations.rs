@@ -85,12 +85,12 @@ impl StepArrow {
     pub(crate) const LINE_HEIGHT: f64 = 15.0;
 }
 
-/// A link that a story has slowed down or made lossy, or a cut one that its lab does not draw.
+/// A link that a story has cut, slowed down or made lossy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LinkFault {
     /// The ids of its ends.
     pub ends: [String; 2],
-    /// Its latency and its loss rate, such as "300 ms", or the word for a cut.
+    /// Its latency and its loss rate, such as "300 ms", or the words for a cut, such as "A → B cut".
     pub text: String,
     pub is_cut: bool,
 }
@@ -215,7 +215,7 @@ pub struct Overlay {
     pub replaced_links: Vec<(usize, usize)>,
     /// The number of arrows that a reader can follow, and of notes that stand right beside their subjects.
     pub clear_count: usize,
-    /// The lines of the arrows.
+    /// The lines of the arrows, and of the faulty links.
     pub arrow_lines: Vec<Vec<Point>>,
 }
 
@@ -225,9 +225,14 @@ impl Overlay {
         self.replaced_links.iter().any(|&(a, b)| (a.min(b), a.max(b)) == (link.a, link.b))
     }
 
-    /// The lower edge of the lowest text of a note, if there is one.
+    /// The lower edge of the lowest arrow or text, if there is one.
     pub(crate) fn bottom(&self) -> Option<f64> {
-        self.notes.iter().filter_map(Figure::text_box).map(|rect| rect.bottom()).reduce(f64::max)
+        self.notes
+            .iter()
+            .filter_map(Figure::text_box)
+            .map(|rect| rect.bottom())
+            .chain(self.arrow_lines.iter().flatten().map(|point| point.y))
+            .reduce(f64::max)
     }
 }
 

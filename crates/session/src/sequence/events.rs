@@ -288,14 +288,22 @@ impl Lister<'_> {
 
     /// Begins and ends the lines between neighbors whose link is cut. Returns whether a line shows the change.
     ///
-    /// Sides whose lifelines alternate get no lines, because each side's own messages would cross them.
+    /// Sides whose lifelines alternate get no lines, because each side's own messages would cross them. Nor does a single cut
+    /// link that others get around.
     fn update_cuts(&mut self, cut_links: &[(usize, usize)]) -> bool {
         let is_cut = |a: usize, b: usize| cut_links.contains(&(a, b)) && cut_links.contains(&(b, a));
         let has_line: Vec<bool> = self.nodes.array_windows().map(|&[a, b]| is_cut(a, b)).collect();
         let blocks: Vec<&[usize]> = self.nodes.chunk_by(|&a, &b| !is_cut(a, b)).collect();
         // Two lines may enclose one side in the middle of another.
         let rejoins = |(index, block): (usize, &&[usize])| blocks[..index].iter().any(|it| !is_cut(it[0], block[0]));
-        let is_interleaved = blocks.len() > 3 && blocks.iter().enumerate().any(rejoins);
+        // A client may reach both sides of a partition.
+        let is_server =
+            |node: &&usize| self.tracer.trace.nodes.get(node).is_some_and(|it| it.lifeline.kind != NodeKind::Client);
+        let is_bridged = |[left, right]: &[&[usize]; 2]| {
+            left.iter().filter(is_server).any(|&a| right.iter().filter(is_server).any(|&b| !is_cut(a, b)))
+        };
+        let is_interleaved =
+            blocks.len() > 3 && blocks.iter().enumerate().any(rejoins) || blocks.array_windows().any(is_bridged);
 
         let before = self.events.len();
         for (left, has_line) in has_line.into_iter().enumerate() {

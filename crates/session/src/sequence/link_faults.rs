@@ -1,4 +1,4 @@
-//! Lists the faults of links that the stage does not show, for a still.
+//! Lists the faults of single links, for a still.
 
 use lab::narration::commands::percent;
 use render::layout::annotations::LinkFault;
@@ -32,16 +32,23 @@ pub fn link_faults(session: &Session, stage: &Stage) -> Vec<LinkFault> {
     let mut faults = Vec::new();
     for (&(a, b), change) in changes.iter() {
         let ends = [a, b].map(|node| session.names().of(node).to_owned());
-        let has_ends = |link: &&view::Link| ends == [link.a, link.b].map(|node| stage.nodes[node].id.as_str());
-        let link = stage.links.iter().find(has_ends);
         if !net.node_ids().any(|it| it == a) || !net.node_ids().any(|it| it == b) {
             continue;
         }
 
-        let is_cut = link.is_none() && !(net.link_up(a, b) && net.link_up(b, a));
+        let is_cut = !(net.link_up(a, b) && net.link_up(b, a));
         let own = LinkChange { loss_ppm: change.loss_ppm.filter(|_| general_loss_ppm.is_none()), ..*change };
-        let text = if is_cut { session.renames().reword("cut") } else { describe(&own) };
-        if !text.is_empty() {
+        let index = |id: &String| stage.nodes.iter().position(|node| node.id == *id);
+        let name = |id: &String| index(id).map_or("", |node| stage.name(node));
+        let cut = session.renames().reword("cut");
+        let text = match (net.link_up(a, b), net.link_up(b, a)) {
+            (true, true) => describe(&own),
+            (false, false) => cut,
+            (false, true) => format!("{} → {} {cut}", name(&ends[0]), name(&ends[1])),
+            (true, false) => format!("{} → {} {cut}", name(&ends[1]), name(&ends[0])),
+        };
+        let is_separated = index(&ends[0]).zip(index(&ends[1])).is_some_and(|(a, b)| stage.sides.separate(a, b));
+        if !text.is_empty() && !is_separated {
             faults.push(LinkFault { ends, text, is_cut });
         }
     }

@@ -39,12 +39,12 @@ pub fn stack_cards(stage: &mut Stage, opened: &[String]) -> Vec<usize> {
     tops
 }
 
-/// The status of a stack whose replicas are on several sides of a partition.
+/// The status of a stack whose replicas are on several sides of a partition. That is a fault, which may do no harm.
 fn split_status(stack: &Component, sides: &Sides) -> Option<Status> {
     let largest = largest_side(sides)?;
     let cut_off = stack.nodes.iter().filter(|&&node| sides.of(node) != Some(largest)).count();
     let is_split = stack.nodes.iter().any(|&node| sides.separate(node, stack.nodes[0]));
-    is_split.then(|| Status::new(StatusKind::Trouble, format!("{cut_off}/{}\u{a0}cut\u{a0}off", stack.nodes.len())))
+    is_split.then(|| Status::new(StatusKind::Blocked, format!("{cut_off}/{}\u{a0}cut\u{a0}off", stack.nodes.len())))
 }
 
 /// Replaces the links between machines with one for each edge, which is cut if any of them is, and drops the messages inside

@@ -64,7 +64,7 @@ fn gap(point: CrashPoint) -> u64 {
 
 fn next_row(config: &Config) -> Strip {
     let label = match (config.crash_at, config.crash_every) {
-        (CrashPoint::None, _) => "no crash".into(),
+        (CrashPoint::None, _) => "no worker crash planned".into(),
         (_, 1) => "next crash".into(),
         (_, every) => format!("crash 1 in {every}"),
     };

@@ -96,8 +96,8 @@ impl<'a> Painter<'a> {
         }
 
         for &event in events.iter().rev() {
-            self.place_stamp(event);
-            if !self.has_bubble(event) || self.place_bubble(event) {
+            let has_stamp = self.place_stamp(event);
+            if (!self.has_bubble(event) || self.place_bubble(event)) && has_stamp {
                 self.told.push(event);
             }
         }
@@ -130,15 +130,18 @@ impl<'a> Painter<'a> {
         Some(rect)
     }
 
-    fn place_stamp(&mut self, event: u32) {
+    /// Returns whether it has room.
+    fn place_stamp(&mut self, event: u32) -> bool {
         let cells = self.stamp(event);
         if cells.is_empty() {
-            return;
+            return true;
         }
-        match self.reserve(self.stamp_box(&cells, self.plot.spot(&self.viewport, event))) {
+        let place = self.reserve(self.stamp_box(&cells, self.plot.spot(&self.viewport, event)));
+        match place {
             Some(rect) => self.draw_stamp(event_key(self.plot.diagram, event), &cells, rect, STAMP_FRAME),
             None => self.missing.push(format!("the timestamp of \"{}\" is missing", self.plot.event(event).label)),
         }
+        place.is_some()
     }
 
     /// A bubble prefers the side of the line that its arrow does not take, or the room above its interval. Returns whether it has room.

@@ -116,7 +116,8 @@ impl ExplainerDiagram {
         let slant = painter.viewport.room() / 10.0;
         let start = painter.viewport.place(plot.now.moment).min(width - em - slant);
         let description = plot.diagram.renames.reword_rest(format!("{description} {summary}").trim_end());
-        let omits_story = events.iter().any(|&event| painter.is_authored(event) && !painter.told.contains(&event));
+        let mut of_story = events.iter().skip_while(|&&event| !painter.is_authored(event));
+        let omits_story = of_story.any(|event| !painter.told.contains(event));
         let sheet = Sheet { omits_story, ..Sheet::of_figures(painter.out.figures, size, description) };
         let places = overlay::Places { lanes: &lanes, events: Vec::new(), is_upright: false };
         let sheet = overlay::annotated(sheet, plot.diagram, places, &reveal.annotations);

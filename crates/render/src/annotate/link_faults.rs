@@ -1,0 +1,73 @@
+//! Draws the cut, slow and lossy links of a still, each with a label.
+
+use view::Stage;
+
+use super::arrow_paths::{Cover, PITCH, Paths, index_of, smoothed};
+use super::line_labels::{LabelSpace, LabeledLine};
+use crate::draw;
+use crate::layout::annotations::LinkFault;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, stroke};
+
+const AMBER_HUE: u32 = 1;
+
+/// A fault between two nodes that are drawn, and that no partition separates.
+pub struct ShownFault<'a> {
+    fault: &'a LinkFault,
+    /// The lower index is first.
+    pub ends: (usize, usize),
+}
+
+pub fn shown<'a>(faults: &'a [LinkFault], stage: &Stage) -> Vec<ShownFault<'a>> {
+    let show = |fault: &'a LinkFault| {
+        let (a, b) = (index_of(stage, &fault.ends[0])?, index_of(stage, &fault.ends[1])?);
+        (!stage.sides.separate(a, b)).then_some(ShownFault { fault, ends: (a.min(b), a.max(b)) })
+    };
+    faults.iter().filter_map(show).collect()
+}
+
+impl ShownFault<'_> {
+    /// The part of its path that no node covers, if there is any.
+    pub fn line(&self, paths: &Paths, covers: &[Cover<'_>], stage: &Stage) -> Option<FaultLine> {
+        let mut points = paths.between(self.ends.0, self.ends.1);
+        points.retain(|&point| !stage.shown_nodes().any(|node| covers[node].contains(point)));
+        let LinkFault { text, is_cut, .. } = self.fault;
+        let rows = vec![(text.clone(), if *is_cut { Color::Fault } else { Color::Ink })];
+        (points.len() >= 2).then_some(FaultLine {
+            ends: self.ends,
+            is_cut: *is_cut,
+            line: LabeledLine { points, rows },
+        })
+    }
+}
+
+pub struct FaultLine {
+    pub ends: (usize, usize),
+    is_cut: bool,
+    pub line: LabeledLine,
+}
+
+impl FaultLine {
+    pub fn joins(&self, (a, b): (usize, usize)) -> bool {
+        self.ends == (a.min(b), a.max(b))
+    }
+
+    pub fn draw(&self, out: &mut Drawing) {
+        let style = if self.is_cut { stroke(Color::Fault, 1.8).dotted() } else { stroke(Color::Hue(AMBER_HUE), 2.6) };
+        // The line is interrupted where it passes behind a node.
+        for stretch in self.line.points.chunk_by(|from, to| from.distance(*to) < 2.0 * PITCH).filter(|it| it.len() > 1)
+        {
+            out.line(&smoothed(stretch), style);
+        }
+    }
+
+    /// A cut whose label has no room gets the mark of the live stage.
+    pub fn draw_label(&self, out: &mut Drawing, space: &mut LabelSpace) {
+        let ground = if self.is_cut { Color::FaultGround } else { Color::WaitGround };
+        match space.place(&self.line, &[]) {
+            Some((rect, _)) => space.draw(out, &self.line, rect, ground),
+            None if self.is_cut => draw::cut_slashes(out, &self.line.points, 0.5, 1.0),
+            None => {}
+        }
+    }
+}
