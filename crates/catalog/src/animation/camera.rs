@@ -69,7 +69,11 @@ impl Camera {
         let overlay = marks.on_stage(&stage, &layout, Overflow::Below);
 
         let content = stage.scene.as_ref().map_or(0, |scene| layout.content_count(scene));
-        Clarity { content: content + overlay.clear_count, flaws: clutter::count(&stage, &layout, &overlay) }
+        Clarity {
+            content: content + overlay.clear_count,
+            flaws: clutter::count(&stage, &layout, &overlay),
+            texts: clutter::board_texts(&stage, &layout),
+        }
     }
 
     /// Draws a session's present moment, for which `stage` was made. Given the viewing time, nodes glide to their new places.

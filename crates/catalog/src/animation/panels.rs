@@ -55,8 +55,11 @@ impl StillSheet {
         let fits = |&columns: &usize| width / columns as f64 >= PANEL_WIDTH_MIN && (stills.len(), columns) != (4, 3);
         for columns in (2..=stills.len()).rev().filter(fits) {
             let (size, clarity) = size_in(columns);
-            // A comparison side by side is worth a flaw in each panel.
-            if clarity.content < best.content || clarity.flaws > best.flaws + stills.len() {
+            // A comparison side by side is worth a flaw and a lost text in each panel.
+            if clarity.content < best.content
+                || clarity.texts + stills.len() < best.texts
+                || clarity.flaws > best.flaws + stills.len()
+            {
                 continue;
             }
             let sheet = Self::in_columns(stills, &sessions, view, size, width, columns);

@@ -22,6 +22,8 @@ pub struct Clarity {
     /// The number of rows, logs and charts that have room, of arrows that can be followed, and of notes beside their subjects.
     pub content: usize,
     pub flaws: usize,
+    /// The number of texts that have room.
+    pub texts: usize,
 }
 
 impl Clarity {
@@ -29,9 +31,10 @@ impl Clarity {
     pub fn of(sessions: &[Session], view: Picture, size: Size) -> Self {
         let mut sum = Self::default();
         for session in sessions {
-            let Self { content, flaws } = Camera::new(view, size).clarity(session);
+            let Self { content, flaws, texts } = Camera::new(view, size).clarity(session);
             sum.content += content;
             sum.flaws += flaws;
+            sum.texts += texts;
         }
         sum
     }

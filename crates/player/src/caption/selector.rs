@@ -59,6 +59,8 @@ pub(crate) struct CaptionSelector {
     is_step_waiting: bool,
     /// The node that the step is about, if it was in charge when the step began.
     step_leader: Option<usize>,
+    /// The same for the step that the caption shows, which may be an earlier one.
+    shown_leader: Option<usize>,
     question: Option<Question>,
     /// A [remark](super::remark), with the reading time that it has left.
     remark: Option<(Caption, f64)>,
@@ -259,6 +261,7 @@ impl CaptionSelector {
         self.is_interim = is_hurrying && next.source == CaptionSource::Answer && self.remark.is_none();
         self.true_until_us = self.answers.answer().and_then(|answer| answer.until_us);
         if next.source == CaptionSource::Guide {
+            self.shown_leader = self.step_leader;
             self.shown_step = Some(self.step.shown_step);
         }
         self.topic = topic;
@@ -327,7 +330,7 @@ impl CaptionSelector {
             || self.caption.basis.is_some_and(is_false)
             || self.caption.move_step.is_some_and(|step| self.answers.latest().is_none_or(|it| it.step != step))
             || self.is_trouble_outdated(moment.session)
-            || self.caption.source == CaptionSource::Guide && self.is_step_leader_replaced(moment.stage)
+            || self.caption.source == CaptionSource::Guide && is_replaced(self.shown_leader, moment.stage)
             || cluster.nodes.len() != self.cluster.nodes.len()
         {
             self.age_ms = self.age_ms.map(|_| f64::INFINITY);
@@ -387,7 +390,7 @@ impl CaptionSelector {
         }
         if let (Some(latest), Some(answer), Some(facts)) =
             (self.answers.latest(), self.answers.answer(), self.answers.facts())
-            && (session.is_by_hand() || self.is_answers_turn(latest, facts) || self.is_step_leader_replaced(stage))
+            && (session.is_by_hand() || self.is_answers_turn(latest, facts) || is_replaced(self.step_leader, stage))
         {
             let topic = Topic::Answer { move_step: latest.step, kind: answer.kind, basis: answer.basis };
             let mut caption = self.of_answer(answer);
@@ -418,12 +421,6 @@ impl CaptionSelector {
             || latest.step > self.step.shown_step
             || latest.hints_before_edit.is_some_and(|count| self.step.goal.done.len() <= count)
             || self.step.evidence.is_some_and(|it| !it.holds(facts))
-    }
-
-    /// Whether another node has taken over from the one that the guide's step is about.
-    fn is_step_leader_replaced(&self, stage: &Stage) -> bool {
-        let leader = self.step_leader.and_then(|leader| stage.nodes.get(leader));
-        leader.is_some_and(|leader| !leader.in_charge) && stage.nodes.iter().any(|node| node.in_charge)
     }
 
     /// Callouts describe a run that neither the reader's moves nor a guide's hints do, such as the demonstration of a bug.
@@ -475,6 +472,12 @@ impl CaptionSelector {
         }
         self.age_ms = Some(0.0);
     }
+}
+
+/// Whether another node has taken over from a leader.
+fn is_replaced(leader: Option<usize>, stage: &Stage) -> bool {
+    let leader = leader.and_then(|leader| stage.nodes.get(leader));
+    leader.is_some_and(|leader| !leader.in_charge) && stage.nodes.iter().any(|node| node.in_charge)
 }
 
 fn reading_ms(caption: &Caption) -> f64 {

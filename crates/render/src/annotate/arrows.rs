@@ -63,9 +63,12 @@ fn draw_clearly(
     let ends_of = |arrow: &StepArrow| Some((index_of(stage, &arrow.from)?, index_of(stage, &arrow.to)?));
     let faulty_links: Vec<_> = faults.iter().map(|fault| fault.ends).collect();
     let mut previous = None;
-    for length_min in LENGTHS_MIN {
+    // The last resort is that all arrows stay on their links.
+    for length_min in LENGTHS_MIN.map(Some).into_iter().chain([None]) {
         let mut paths = Paths::new(arrows.iter().filter_map(|arrow| ends_of(arrow)).collect(), &faulty_links, stage);
-        paths.untangle(length_min, covers, stage, layout, bounds);
+        if let Some(length_min) = length_min {
+            paths.untangle(length_min, covers, stage, layout, bounds);
+        }
         if previous.as_ref() == Some(&paths) {
             continue;
         }

@@ -52,6 +52,12 @@ pub fn count(stage: &Stage, layout: &Layout, overlay: &Overlay) -> usize {
     count
 }
 
+/// The number of texts on the board and in the logs. A narrow one leaves some out.
+#[must_use]
+pub fn board_texts(stage: &Stage, layout: &Layout) -> usize {
+    draw::backdrop(stage, layout).iter().filter(|figure| matches!(figure, Figure::Text { .. })).count()
+}
+
 /// The number of circles that overlap, or are too small for their name or their label.
 fn circle_flaws(stage: &Stage, layout: &Layout, figures: &[Figure]) -> usize {
     let is_drawn = |label: &str| figures.iter().any(|it| matches!(it, Figure::Text { text, .. } if text == label));

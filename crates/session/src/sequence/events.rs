@@ -330,7 +330,8 @@ impl Lister<'_> {
                     || step.changes.iter().any(|it| it.node == node.index() && self.selection.changes.is_drawn(it));
                 let id = crate::operation::id_of(op);
                 if !has_mark && let Some(info) = session.run_as_opened().entry.info.ops.iter().find(|it| it.id == id) {
-                    self.push_chip(node.index(), session.renames().reword(info.title), Tone::Plain);
+                    let (suffix, tone) = if step.is_refused { (": refused", Tone::Bad) } else { ("", Tone::Plain) };
+                    self.push_chip(node.index(), session.renames().reword(&format!("{}{suffix}", info.title)), tone);
                 }
             }
             Command::Restart(node) | Command::Resume(node) | Command::AddNode(node) | Command::RemoveNode(node) => {

@@ -1,7 +1,7 @@
 //! Replays a run, and records everything that a diagram could show.
 
 use lab::InputError;
-use lab::clients::requests::LatestRequests;
+use lab::clients::requests::{LatestRequests, RequestOutcome};
 use lab::clients::{Completion, Service, WaitingWork};
 use lab::info::scenario::LatestStep;
 use lab::narration::Narration;
@@ -60,6 +60,8 @@ pub struct Step {
     pub milestone: Option<State>,
     /// The log's sentence about a command.
     pub sentence: String,
+    /// Whether it is a request that its node has refused at once.
+    pub is_refused: bool,
 }
 
 pub enum Trigger {
@@ -164,6 +166,7 @@ impl Tracer {
             marks: Vec::new(),
             milestone: None,
             sentence: String::new(),
+            is_refused: false,
         };
         let in_flight = tracer.session.core().in_flight(Some(tracer.session.vocabulary().shown));
         let as_sent =
@@ -209,7 +212,9 @@ impl Tracer {
         } else {
             None
         };
+        let is_refused = is_command && self.is_refused(record.step);
         let step = Step {
+            is_refused,
             number: record.step,
             time_us: record.time_us,
             node: record.node().map(NodeId::index),
@@ -240,6 +245,7 @@ impl Tracer {
             let (number, changes) = (self.session.step_count(), self.read_changes());
             let trigger = Trigger::Timer;
             self.trace.steps.push(Step {
+                is_refused: false,
                 number,
                 time_us,
                 node: None,
@@ -339,6 +345,11 @@ impl Tracer {
             request.waiting.retain(|id| waiting.contains(id));
             request.ended = request.waiting.is_empty().then_some(step);
         }
+    }
+
+    fn is_refused(&self, step: u64) -> bool {
+        let requests = self.session.ask(&LatestRequests).unwrap_or_default();
+        requests.iter().any(|it| it.step == step && matches!(it.outcome, RequestOutcome::Refused(_)))
     }
 
     fn begin_request(&mut self, client: NodeId, completions: &[Completion]) {

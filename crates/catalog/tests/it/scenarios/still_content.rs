@@ -144,3 +144,14 @@ fn an_idle_client_is_drawn_if_a_network_fault_names_it() {
     }
     assert!(!shows("idempotency: Shop\ndrop 30% of messages", "Alice"));
 }
+
+#[test]
+fn a_cut_link_has_a_label_with_its_direction() {
+    assert!(shows(&format!("{ELECTED}cut B -> C"), "B → C cut"));
+    assert!(shows(&format!("{ELECTED}cut B - C"), "cut"));
+}
+
+#[test]
+fn a_refused_request_in_a_sequence_diagram_says_so() {
+    assert!(shows(&format!("{ELECTED}show sequence\nB transfer C"), "Transfer leadership: refused"));
+}

@@ -144,6 +144,15 @@ fn every_lab_is_still_true_after_ten_moves() {
 }
 
 #[test]
+fn readers_who_once_broke_a_rule_no_longer_do() {
+    let readers =
+        [("own-system", 28), ("failover", 27), ("failover", 98), ("cap", 43), ("classic-election", 73), ("paxos", 78)];
+    for (lab, seed) in readers {
+        assert_eq!(play(entry(lab), seed), [], "{lab}, seed {seed}");
+    }
+}
+
+#[test]
 fn a_crash_after_the_guide_is_not_answered_with_the_guides_failure() {
     let mut reader = Reader::open(entry("two-phase-commit"));
     reader.follow_guide(4, 14_000.0);

@@ -194,9 +194,11 @@ impl Painter<'_> {
                 out.text(disc, &number.to_string(), CHIP_FONT, Anchor::Middle, Color::Panel);
                 for (index, line) in block.lines.iter().enumerate() {
                     let at = first_line.moved(0.0, index as f64 * line_height(HEADING_FONT));
-                    let width = HEADING_FONT.width(line);
-                    let backing = Rect::around(at.moved(width / 2.0, 0.0), width + 4.0, line_height(HEADING_FONT));
-                    out.scope(index).rect(backing, 0.0, fill(Color::Panel));
+                    if self.layout.arrow_ys.iter().any(|&[top, bottom]| top < rect.y && rect.y < bottom) {
+                        let width = HEADING_FONT.width(line);
+                        let backing = Rect::around(at.moved(width / 2.0, 0.0), width + 4.0, line_height(HEADING_FONT));
+                        out.scope(index).rect(backing, 0.0, fill(Color::Panel));
+                    }
                     out.scope(index).text(at, line, HEADING_FONT, Anchor::Start, Color::Ink);
                 }
             }

@@ -139,7 +139,9 @@ impl Situation<'_> {
         let text =
             format!("After {} or more of silence, a follower calls an election.", duration(self.config.timeout_us));
         let finding = Finding::new("silent-leader", Rank::Service, Explanation::new(title, text));
-        Some(finding.about(leader).keyed(deaf.len() as u64))
+        // The words about a stopped leader do not depend on its followers.
+        let key = if is_running(self.world, leader) { deaf.len() as u64 } else { 0 };
+        Some(finding.about(leader).keyed(key))
     }
 
     fn lossy_heartbeats(self, node: NodeId, leader: NodeId) -> Option<Finding> {
