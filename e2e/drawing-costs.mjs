@@ -1,4 +1,5 @@
 // The processor time of checking and drawing a story in both programs, beside D2. Nothing here passes or fails.
+// With NETSPLIT_URL, it also measures the wait in the editor of that page.
 // It reads the time of its children from /proc, so it needs Linux. D2 is a folder in which `npm install @terrastruct/d2` has run.
 //
 //   NETSPLIT_CLI=target/release/netsplit node e2e/drawing-costs.mjs [D2]
@@ -6,6 +7,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { launch, open, url } from "./browser.mjs";
 
 const ROUNDS = 3;
 const FENCES = 100;
@@ -58,6 +60,51 @@ for (const [name, text] of Object.entries(STORIES)) {
 }
 console.log("Seconds, in Rust / npm");
 console.table(table);
+
+/**
+ * The wait for each result in a freshly opened editor, in seconds.
+ * @param {import("@playwright/test").Page} page
+ * @param {string} text
+ */
+async function editorWaits(page, text) {
+  /** @type {(action: () => Promise<unknown>) => Promise<string>} */
+  const timed = async (action) => {
+    const began = performance.now();
+    await action();
+    return ((performance.now() - began) / 1_000).toFixed(2);
+  };
+  /** @type {(name: string) => Promise<void>} */
+  const press = (name) => page.getByRole("button", { name, exact: true }).click();
+  /** @type {(name: string) => Promise<unknown>} */
+  const save = (name) => Promise.all([page.waitForEvent("download", { timeout: 0 }), press(name)]);
+
+  await open(page, "?lab=raft-election&make=1");
+  await page.waitForFunction("netsplit.getTour()");
+  await page.getByRole("textbox", { name: "Scenario" }).press("ControlOrMeta+a");
+  return {
+    check: await timed(async () => {
+      await page.keyboard.insertText(text);
+      await page.waitForFunction(`netsplit.getTour()?.text === ${JSON.stringify(text)}`);
+    }),
+    animation: await timed(() => press("Animated SVG").then(() => save("Save"))),
+    PNG: await timed(() => save("Save PNG")),
+    GIF: await timed(() => save("Save GIF")),
+  };
+}
+
+if (url) {
+  const browser = await launch();
+  /** @type {Record<string, Record<string, string>>} */
+  const waits = {};
+  for (const [name, text] of Object.entries(STORIES)) {
+    const page = await browser.newPage({ baseURL: url, reducedMotion: "reduce" });
+    waits[name] = await editorWaits(page, text);
+    await page.close();
+  }
+  await browser.close();
+  console.log("Seconds in the editor");
+  console.table(waits);
+}
 
 mkdirSync(join(folder, "docs"));
 const fences = Array.from({ length: FENCES }, (_, seed) => `\`\`\`netsplit\n${story("A, B, C", 1, `seed ${seed + 1}\n`)}\`\`\`\n`);
