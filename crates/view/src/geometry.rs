@@ -32,7 +32,8 @@ impl Point {
     /// The distance from the origin.
     #[must_use]
     pub fn length(self) -> f64 {
-        self.x.hypot(self.y)
+        // `hypot` guards against overflow, which makes it several times slower.
+        (self.x * self.x + self.y * self.y).sqrt()
     }
 
     /// The distance to another point.

@@ -41,8 +41,13 @@ fn open(run: &Run) -> Session {
 
 /// Plays a step to its end, as a reader does who follows the tour. Answers with the run there.
 pub fn follow(player: &mut Player, index: usize) -> Session {
+    let session = show(player.enter(index));
+    follow_from(player, index, session)
+}
+
+/// The same for a step that has been entered, and is shown in `session`.
+fn follow_from(player: &mut Player, index: usize, mut session: Session) -> Session {
     let id = player.tour().id.clone();
-    let mut session = show(player.enter(index));
     let mut standing = player.look(&session);
     if standing == StepStatus::Asking {
         player.answer(Some(0));
@@ -150,8 +155,9 @@ fn assert_any_order_of_steps_shows_the_same(id: &str) {
     let begins: Vec<String> = (0..count).map(|index| show(player.enter(index)).state_hash()).collect();
     // Back, and forth, and across; with and without playing in between.
     for index in (0..count).rev().chain([count - 1, 0, count / 2, 1, count - 2, 1]) {
-        assert_eq!(show(player.enter(index)).state_hash(), begins[index], "{id}, step {}", index + 1);
-        assert_eq!(follow(&mut player, index).state_hash(), ends[index], "{id}, step {}", index + 1);
+        let session = show(player.enter(index));
+        assert_eq!(session.state_hash(), begins[index], "{id}, step {}", index + 1);
+        assert_eq!(follow_from(&mut player, index, session).state_hash(), ends[index], "{id}, step {}", index + 1);
     }
 }
 

@@ -10,6 +10,8 @@ use crate::shapes::rect::Rect;
 
 /// The distance between the places that are tried, and between the points at which a line is tested.
 const GRID: f64 = 6.0;
+/// The distance within which most notes find their place.
+const NEAR_REACH: f64 = 70.0;
 /// The free space around a note.
 const CLEARANCE: f64 = 4.0;
 /// A filled shape up to this size is an obstacle as a whole. A larger one is a background, and only its outline is.
@@ -95,10 +97,17 @@ impl FreeSpace {
 
     /// The best free place of this size, at least `gap` away from a subject.
     pub fn place_near(&self, subject: Rect, size: Size, gap: f64) -> Option<Place> {
+        // A place costs at least its distance, so a cheap one nearby saves looking at the whole picture.
+        let near = self.best_place(subject, self.places_within(subject, size, gap, NEAR_REACH));
+        near.filter(|place| place.cost <= NEAR_REACH)
+            .or_else(|| self.best_place(subject, self.places_by_distance(subject, size, gap)))
+    }
+
+    fn best_place(&self, subject: Rect, places: Vec<Place>) -> Option<Place> {
         let mut best: Option<Place> = None;
         // Places come by distance, so a few obstacles rule out most of them.
         let mut blockers: Vec<Rect> = Vec::new();
-        for Place { rect, cost } in self.places_by_distance(subject, size, gap) {
+        for Place { rect, cost } in places {
             if best.is_some_and(|best| best.cost <= cost) {
                 break;
             }
@@ -152,8 +161,17 @@ impl FreeSpace {
     }
 
     fn places_by_distance(&self, subject: Rect, size: Size, gap: f64) -> Vec<Place> {
+        self.places_within(subject, size, gap, f64::INFINITY)
+    }
+
+    /// The places that are at least `gap` and about at most `reach` away from a subject, the nearest first.
+    fn places_within(&self, subject: Rect, size: Size, gap: f64, reach: f64) -> Vec<Place> {
         let mut places = Vec::new();
         for rect in Rect::new(0.0, 0.0, size.width, size.height).positions_in(self.bounds.grown(-CLEARANCE), GRID) {
+            let gaps = subject.gaps(&rect);
+            if gaps.width.max(gaps.height) > reach {
+                continue;
+            }
             let [from, to] = leader(subject, rect);
             if from.distance(to) >= gap {
                 // Of two places at the same gap, the one that faces the subject's middle wins.
