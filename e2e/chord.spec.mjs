@@ -9,7 +9,7 @@ test("a selected node shows its fingers, and a typed key hops to its owner", asy
   await stage.getByRole("button", { name: /^n7, Node 42/ }).click();
   await expect(stage).toContainText("Fingers of Node 42");
   await page.locator("#picked").click();
-  await stage.getByRole("spinbutton", { name: "Key" }).fill("30");
+  await stage.getByRole("spinbutton", { name: "Key" }).fill("3e1");
   await stage.getByRole("button", { name: "Find" }).click();
   await expect(stage).toContainText("The lookup of key 30 visits 8, 21. The answer is 32.", { timeout: 20_000 });
 });

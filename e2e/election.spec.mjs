@@ -102,6 +102,12 @@ test("the leader is cut off by one button, and healing deposes it", async ({ pag
   expect(reign[0].id).not.toBe(old);
 });
 
+test("the keyboard can skip the links", async ({ page }) => {
+  await withLeader(page);
+  await page.getByRole("button", { name: "Skip to the nodes" }).press("Enter");
+  await expect(page.getByRole("button", { name: /^n1,/ })).toBeFocused();
+});
+
 test("the leader is cut off by keyboard alone", async ({ page }) => {
   const old = await withLeader(page);
   const focused = () => page.evaluate(() => document.activeElement.getAttribute("aria-label") ?? document.activeElement.textContent);

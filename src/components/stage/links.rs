@@ -10,10 +10,27 @@ use view::shapes::route;
 
 use crate::components::list::For;
 use crate::components::ring::use_ring;
+use crate::platform::focus;
 use crate::playground::{Event, Selection, use_playground};
 use crate::reactive::Memo;
 
 use super::gesture::Gestures;
+
+/// With more links than this, the keyboard can skip them.
+const UNSKIPPED_LINKS_MAX: usize = 6;
+
+/// A button that takes the focus past the links, which come first because they lie below the nodes.
+#[component]
+pub fn SkipLinks() -> impl IntoView {
+    let playground = use_playground();
+    let has_many = Memo::new(move |_| playground.stage.with(|stage| stage.links.len() > UNSKIPPED_LINKS_MAX));
+    let skip = |event: leptos::ev::MouseEvent| {
+        if let Some(layers) = event_target::<web_sys::Element>(&event).parent_element() {
+            focus::within(&layers, ".node[tabindex]");
+        }
+    };
+    move || has_many.get().then(|| view! { <button class="skip-links" on:click=skip>"Skip to the nodes"</button> })
+}
 
 /// All links, in the order of their ends.
 #[component]

@@ -242,6 +242,7 @@ pub fn StageView() -> impl IntoView {
                     on:pointerleave=move |_| playground.send(Event::Hover(None))
                 >
                     {move || ring.shown.get().then(|| RingView::Layer.show())}
+                    <links::SkipLinks />
                     <svg class="layer" viewBox=view_box role="group" aria-label="Links">
                         <scene::Backdrop />
                         {move || has_sites.get().then(sites::controls)}
