@@ -133,7 +133,13 @@ impl Player {
         match (self.first.session.board_effect(id, value)?, at_us) {
             (BoardEffect::Commands(commands), _) if commands.is_empty() => return Ok(()),
             (BoardEffect::Commands(commands), Some(at_us)) => return self.edit_past(|it| it.insert(&commands, at_us)),
-            (BoardEffect::Commands(commands), None) => commands.iter().try_for_each(|command| self.execute(command))?,
+            (BoardEffect::Commands(commands), None) => {
+                let text = self.first.session.board_button_text(id);
+                commands.iter().try_for_each(|command| self.execute(command))?;
+                if let Some(text) = text {
+                    self.first.session.note_board_press(text);
+                }
+            }
             (BoardEffect::Restart(run), _) => {
                 self.restart_as_move(&run, true, "You changed how the run starts.".to_owned())?;
                 self.remark(remark::restarted_by_board());

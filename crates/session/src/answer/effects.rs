@@ -286,7 +286,9 @@ impl Analysis<'_> {
 
         // The predicate also holds while nothing has finished, which shows no change yet.
         let is_measured = |real: &Facts| real.latency_us.is_some() && predicate.holds(real);
-        let mut spans = self.spans(&predicate, |index| is_measured(&self.samples[index].real));
+        // Results from before the move count toward the mean for a while, in the twin too.
+        let is_apart = |sample: &Sample| is_measured(&sample.real) && !is_measured(&sample.twin);
+        let mut spans = self.spans(&predicate, |index| is_apart(&self.samples[index]));
         let first = spans.first_mut()?;
         first.from_us = first.first_seen_us;
         let change = Change::Latency { effect, twin_us };
@@ -322,11 +324,11 @@ impl Analysis<'_> {
         Some(Difference { change, rank: Rank::Figure, predicate, spans, past: None })
     }
 
-    /// Whether clients had work before the move, and have none after it in either run. A meter that moves then was only reset.
+    /// Whether clients had work before the move, and none begins or ends after it in either run. A meter that moves then was only reset.
     fn has_stayed_idle(&self) -> bool {
         let before = self.before.totals;
         let is_unchanged = |sample: &Sample| sample.real.totals == before && sample.twin.totals == before;
-        before.ended() > 0 && before.waiting == 0 && self.samples.last().is_some_and(is_unchanged)
+        before.ended() > 0 && self.samples.last().is_some_and(is_unchanged)
     }
 }
 

@@ -73,7 +73,9 @@ impl Session {
         if let Some(node) = changed_side(whole) {
             return format!("You moved {} to another side.", names.of(node));
         }
-        if let Some(label) = self.button_of(whole) {
+        let board_button =
+            self.board_press_of(&commands).filter(|_| whole.only().is_none() || whole.request().is_some());
+        if let Some(label) = board_button.or_else(|| self.button_of(whole)) {
             return format!("You pressed “{label}”.");
         }
         // A timed pause ends by itself.

@@ -50,7 +50,7 @@ impl Wording<'_> {
             _ if commands.iter().all(is_cut) && !self.effects.loses_messages => {
                 Some("No message goes that way for now.")
             }
-            Some(Impact::ClockChanged) => Some("No result has depended on that clock so far."),
+            Some(Impact::ClockChanged) => Some("No request has failed because of that clock so far."),
             Some(Impact::DiskChanged) => Some("That disk has held nothing up so far."),
             _ => is_healthy.then_some("The service shows no clear change."),
         }

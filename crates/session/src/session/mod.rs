@@ -77,6 +77,8 @@ pub struct Session {
     kinds: Map<MessageId, &'static str>,
     edits: Vec<edits::EditedBranch>,
     gestures: Vec<gestures::Gesture>,
+    /// The latest move that a button on the board has made.
+    board_press: Option<board::BoardPress>,
     /// The periods of the pauses that end by themselves, in µs.
     timed_pauses_us: Vec<std::ops::Range<u64>>,
     command_strip: RefCell<Option<strip::CommandStrip>>,
@@ -129,6 +131,7 @@ impl Session {
             kinds,
             edits,
             gestures: Vec::new(),
+            board_press: None,
             timed_pauses_us: Vec::new(),
             command_strip: RefCell::default(),
             core,

@@ -79,12 +79,12 @@ static INFO: LabInfo = LabInfo {
             .says("send a request")
             .for_any_node()
             .sent_to(&["c1"]),
-        op("shift", "Shift traffic", "The control plane routes this share of the calls to Instance 3; 0 drains it.")
+        op("shift", "Shift traffic", "Sidecars that get the new route send this share to Instance 3; 0 drains it.")
             .says("shift {0}% of the traffic")
             .with(&[ops::number("Percent", 10, (0, 100))])
             .for_any_node()
             .sent_to(&["m1"]),
-        op("even", "Split evenly", "The control plane routes equal shares to all instances.")
+        op("even", "Split evenly", "Sidecars that get the new route send equal shares to all instances.")
             .says("split the traffic evenly")
             .for_any_node()
             .sent_to(&["m1"]),

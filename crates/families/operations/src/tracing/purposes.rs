@@ -55,7 +55,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
         "The two differ most when a request fails.",
     )
     .by_value(&[
-        (Is(0), "Only sampled requests export spans now, so an error is traced only by chance."),
+        (Is(0), "Only sampled requests export spans now, so an error is traced only if it was sampled."),
         (Is(1), "Every span now goes to the collector, which decides afterward and keeps the errors."),
     ])
     .shown_by(FAIL_REQUESTS),

@@ -10,7 +10,7 @@ use crate::purposes::process;
 pub(super) const WORKLOAD: Action = action("Run the job again", || vec![cmd::request("n1", Op::Run)]);
 
 pub(super) const PURPOSES: &[Purpose] = &[
-    process("All workers are threads of one process, so after a crash the job starts over."),
+    process("All workers are threads of one process, so they all stop together."),
     setting(
         Config::WORKERS.key,
         "The workers split the parallel part. The serial part always runs on one thread.",

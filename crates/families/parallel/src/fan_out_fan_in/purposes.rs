@@ -10,7 +10,7 @@ use crate::purposes::process;
 pub(super) const WORKLOAD: Action = action("Run the job again", || vec![cmd::request("n1", Op::Run)]);
 
 pub(super) const PURPOSES: &[Purpose] = &[
-    process("The workers and the merge run in one process, so after a crash the job starts over."),
+    process("The workers and the merge run in one process, so they all stop together."),
     setting(
         Config::MERGE.key,
         "An ordered merge holds each result until all earlier ones are out. Unordered does not.",

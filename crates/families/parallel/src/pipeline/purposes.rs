@@ -8,7 +8,7 @@ use super::{Config, Op};
 use crate::purposes::process;
 
 pub(super) const PURPOSES: &[Purpose] = &[
-    process("All stages and channels live in one process, so after a crash the job starts over."),
+    process("All stages and channels live in one process, so they all stop together."),
     setting(
         Config::BUFFER.key,
         "A channel holds this many items between two stages. When it is full, its sender blocks.",

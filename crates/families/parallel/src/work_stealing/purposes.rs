@@ -10,7 +10,7 @@ use crate::purposes::process;
 pub(super) const WORKLOAD: Action = action("Run the job again", || vec![cmd::request("n1", Op::Run)]);
 
 pub(super) const PURPOSES: &[Purpose] = &[
-    process("All workers are threads of one process, so after a crash the job starts over."),
+    process("All workers are threads of one process, so they all stop together."),
     setting(
         Config::POLICY.key,
         "A static split can leave workers idle. A shared queue or stealing keeps them busy.",

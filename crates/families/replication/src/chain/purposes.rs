@@ -81,7 +81,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
         "CRAQ changes who answers a read, not what it returns.",
     )
     .by_value(&[
-        (Is(0), "Only the tail answers reads now, so it carries the whole read load."),
+        (Is(0), "Only the tail may answer reads now, so the whole read load goes to it."),
         (Is(1), "Every server answers reads now. One with a dirty version first asks the tail."),
     ]),
     setting(

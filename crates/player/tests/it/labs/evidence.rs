@@ -299,3 +299,13 @@ fn a_waiting_command_is_not_blamed_on_a_fault_of_the_read_side() {
     assert_eq!(request.explanation.title, "Your command has no result yet.");
     assert_eq!(request.explanation.text, "");
 }
+
+#[test]
+fn a_button_on_the_board_names_its_move() {
+    let mut page = Page::of_lab(entry("service-mesh"));
+    page.wait(4_000);
+    let button = page.stage().scene.as_ref().unwrap().board[0].buttons[0].clone();
+    page.send(Event::ActOnBoard { id: button.press.id, value: 0 });
+    let session = page.session();
+    assert_eq!(session.name_move(&session.latest_move().unwrap()), "You pressed “Drain Instance 3”.");
+}

@@ -50,7 +50,7 @@ pub fn slot(node: NodeId, row: mvcc::Row, history: &History, names: &Names) -> O
 /// A row as a transaction sees it. It is stale if a different value has been committed since.
 fn snapshot_row(row: Option<mvcc::Row>, latest: Option<TxView>, history: &History, names: &Names) -> Row {
     let Some(row) = row.filter(|&row| !is_spare(row, names)) else { return Row::new("", "") };
-    let Some(latest) = latest else { return Row::new("Sees", "") };
+    let Some(latest) = latest else { return Row::new(format!("Sees {}", row_text(row, names)), "") };
     let (seen, current) = (latest.rows[usize::from(row)], history.current(row));
     let is_discarded = seen.from == latest.tx && matches!(latest.state, TxState::Aborted(_));
     let is_stale = (seen.at < current.at || is_discarded) && seen.value != current.value;

@@ -70,6 +70,10 @@ fn instance_status(instance: NodeId, world: &World<Node>) -> Option<Status> {
         && let Some(route) = caller.sidecar.snapshot.route
     {
         if route.weights[instance.index()] == 0 {
+            // A fault that only the route hides would seem new once the caller is gone.
+            if is_failing(world, instance) {
+                return trouble("Failing, drained".into());
+            }
             return Some(Status::new(StatusKind::Idle, "Drained"));
         }
         if !caller.sidecar.snapshot.endpoints.known[instance.index()] {
