@@ -45,6 +45,6 @@ fn lookup(stage: &Stage, key: &str) -> Option<NamedCommand> {
     let overlay = stage.overlay()?;
     let origin = overlay.focused(None)?;
     // The field has checked that it is a whole number, but accepts forms such as `2e1` and `20.0`.
-    let op = NamedOp::new(overlay.lookup_op).number(key.parse::<f64>().ok()? as u64);
+    let op = NamedOp::new(overlay.lookup_op).number(key.parse::<f64>().ok()? as i64);
     Some(NamedCommand::Request { node: stage.nodes[origin.node].id.clone(), op })
 }
