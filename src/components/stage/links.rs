@@ -23,13 +23,13 @@ const UNSKIPPED_LINKS_MAX: usize = 6;
 #[component]
 pub fn SkipLinks() -> impl IntoView {
     let playground = use_playground();
-    let has_many = Memo::new(move |_| playground.stage.with(|stage| stage.links.len() > UNSKIPPED_LINKS_MAX));
+    let has_few = move || playground.stage.with(|stage| stage.links.len() <= UNSKIPPED_LINKS_MAX);
     let skip = |event: leptos::ev::MouseEvent| {
         if let Some(layers) = event_target::<web_sys::Element>(&event).parent_element() {
-            focus::within(&layers, ".node[tabindex]");
+            focus::within(&layers, ".node");
         }
     };
-    move || has_many.get().then(|| view! { <button class="skip-links" on:click=skip>"Skip to the nodes"</button> })
+    view! { <button class="skip-links" hidden=has_few on:click=skip>"Skip to the nodes"</button> }
 }
 
 /// All links, in the order of their ends.

@@ -110,3 +110,18 @@ fn paragraphs(width: f64) -> [(Font, usize); 2] {
     let text = Font { size: text_size, bold: false };
     [(title, TITLE_EMS), (text, TEXT_EMS)].map(|(font, ems)| (font, (ems * font.size / width).ceil() as usize))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn headlines_are_centered_and_only_a_sparkline_takes_the_full_width() {
+        let plain = Headline { label: "Quorum".into(), value: "2".to_owned(), ..Headline::default() };
+        let with_sparkline = Headline { history: vec![1, 2], ..plain.clone() };
+        let row: Vec<Rect> = headline_row(&[plain, with_sparkline], 800.0).collect();
+        assert!(row[0].width < 80.0 && row[1].width == HEADLINE_PITCH - HEADLINE_GAP);
+        assert_eq!(row[1].x - row[0].right(), ROOMY_HEADLINE_GAP);
+        assert!((row[0].x - (800.0 - row[1].right())).abs() <= 1.0);
+    }
+}

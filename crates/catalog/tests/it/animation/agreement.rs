@@ -2,7 +2,7 @@
 
 use catalog::animation::{REFRESH_FRAMES, Storyboard};
 use render::diagrams::ring::{Input, RingArranger};
-use render::output::animation::{FRAME_MS, HEADLINES_HEIGHT};
+use render::output::animation::{FRAME_MS, headline_row};
 use render::output::svg::{Canvas, Caption, portable_markup};
 use render::{Arranger, Viewport, draw};
 use roxmltree::Document;
@@ -47,12 +47,9 @@ fn expected(session: &Session, mut stage: Stage, (width, height): (f64, f64)) ->
     let group = &svg[svg.find("<g ").unwrap()..svg.find("</g>").unwrap()];
     let figures = group.split_once('>').unwrap().1;
     let mut markup = format!("<g transform='translate(0 0) scale({:.3})'>{figures}</g>", layout.scale);
-    let count = headlines.len() as f64;
-    let pitch = ((width - 10.0) / count).floor().min(192.0);
-    for (index, headline) in headlines.iter().enumerate() {
-        let x = ((width + 10.0 - pitch * count) / 2.0).round() + pitch * index as f64;
-        let figures = portable_markup(&draw::headline(headline, pitch - 10.0));
-        markup += &format!("<g transform='translate({x} -{HEADLINES_HEIGHT}) scale(1)'>{figures}</g>");
+    for (headline, place) in headlines.iter().zip(headline_row(&headlines, width)) {
+        let figures = portable_markup(&draw::headline(headline, place.width));
+        markup += &format!("<g transform='translate({} {}) scale(1)'>{figures}</g>", place.x, place.y);
     }
     shapes_of(&markup)
 }
