@@ -5,6 +5,7 @@ mod controls;
 pub mod fields;
 mod layer;
 pub mod lookup;
+mod lookup_field;
 
 use std::sync::Arc;
 
@@ -26,6 +27,7 @@ pub enum RingView {
     Layer,
     Controls,
     VnodeSlider,
+    LookupField,
     SelectedToken,
     Membership(StoredValue<String>),
     Weight(StoredValue<String>),
@@ -35,6 +37,7 @@ split_point!(partitioning: fn ring_view() -> fn(RingView) -> AnyView = |ring_vie
     RingView::Layer => view! { <layer::RingLayer /> }.into_any(),
     RingView::Controls => view! { <controls::RingControls /> }.into_any(),
     RingView::VnodeSlider => view! { <fields::VnodeSlider /> }.into_any(),
+    RingView::LookupField => view! { <lookup_field::LookupField /> }.into_any(),
     RingView::SelectedToken => view! { <bar::SelectedToken /> }.into_any(),
     RingView::Membership(id) => view! { <bar::RingMembership id /> }.into_any(),
     RingView::Weight(id) => view! { <bar::RingWeight id /> }.into_any(),

@@ -6,7 +6,6 @@ use leptos::prelude::*;
 use view::Picture;
 use view::scene::Control;
 
-use super::lookup_field::LookupField;
 use crate::app::{use_app, use_router};
 use crate::components::ring::RingView;
 use crate::platform::timers;
@@ -42,7 +41,7 @@ pub fn LiveControls() -> impl IntoView {
         let controls: Vec<(Control, &'static ParamInfo)> = controls.get();
         (!controls.is_empty() || has_lookup.get()).then(|| {
             let controls = controls.into_iter().map(|(control, param)| live_control(control, param)).collect_view();
-            view! { <div class="live-controls" role="group" aria-label="Key settings">{move || has_ring.get().then(|| RingView::VnodeSlider.show())}<LookupField />{controls}</div> }
+            view! { <div class="live-controls" role="group" aria-label="Key settings">{move || has_ring.get().then(|| RingView::VnodeSlider.show())}{move || has_lookup.get().then(|| RingView::LookupField.show())}{controls}</div> }
         })
     }
 }

@@ -24,7 +24,6 @@ mod headlines;
 mod host_picture;
 mod links;
 mod live_controls;
-mod lookup_field;
 mod nodes;
 pub mod picture;
 mod scene;

@@ -345,7 +345,7 @@ pub const FEATURES: &[Feature] = &[
     Feature {
         name: "overlay",
         suite: Suite::Specs(&["chord"]),
-        sources: &["crates/render/src/diagrams/ring/overlay/", "src/components/stage/lookup_field"],
+        sources: &["crates/render/src/diagrams/ring/overlay/", "src/components/ring/lookup_field"],
     },
     Feature { name: "slides", suite: Suite::Specs(&["slides"]), sources: &["assets/addons/slides"] },
     Feature {
