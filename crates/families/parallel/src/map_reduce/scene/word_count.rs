@@ -73,9 +73,7 @@ fn add_tile(graph: &mut Graph, tile: Tile) -> usize {
 fn add_headings(graph: &mut Graph) {
     for (column, title) in [(SPLITS, "1. Map"), (SHUFFLE, "2. Shuffle"), (COUNTS, "3. Reduce")] {
         let at = (column, 0);
-        // The arrow of a pair in that row would pass behind the shuffle's heading.
-        let is_in_the_way = |tile: &Tile| tile.at == at || column == SHUFFLE && tile.at == (PAIRS, 0);
-        if !graph.tiles.iter().any(is_in_the_way) {
+        if graph.tiles.iter().all(|tile| tile.at != at) {
             graph.tiles.push(Tile { at, title: title.into(), state: CellState::Hollow, ..Tile::default() });
         }
     }
