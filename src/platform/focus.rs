@@ -47,6 +47,13 @@ pub fn within(element: &web_sys::Element, selector: &str) {
     }
 }
 
+/// Focuses the first element that matches a selector, within the parent of an event's target.
+pub fn beside_target(event: &web_sys::Event, selector: &str) {
+    if let Some(parent) = leptos::prelude::event_target::<web_sys::Element>(event).parent_element() {
+        within(&parent, selector);
+    }
+}
+
 /// Focuses the first control inside an element, once there is one.
 pub fn first_control(element: &web_sys::Element) {
     let element = element.clone();

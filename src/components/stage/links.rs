@@ -24,11 +24,7 @@ const UNSKIPPED_LINKS_MAX: usize = 6;
 pub fn SkipLinks() -> impl IntoView {
     let playground = use_playground();
     let has_few = move || playground.stage.with(|stage| stage.links.len() <= UNSKIPPED_LINKS_MAX);
-    let skip = |event: leptos::ev::MouseEvent| {
-        if let Some(layers) = event_target::<web_sys::Element>(&event).parent_element() {
-            focus::within(&layers, ".node");
-        }
-    };
+    let skip = |event: leptos::ev::MouseEvent| focus::beside_target(&event, ".node");
     view! { <button class="skip-links" hidden=has_few on:click=skip>"Skip to the nodes"</button> }
 }
 
