@@ -62,7 +62,8 @@ pub fn board_texts(stage: &Stage, layout: &Layout) -> usize {
 fn circle_flaws(stage: &Stage, layout: &Layout, figures: &[Figure]) -> usize {
     let is_drawn = |label: &str| figures.iter().any(|it| matches!(it, Figure::Text { text, .. } if text == label));
     let is_too_small = |&node: &usize| {
-        let (seat, label) = (&layout.plan.seats[node], &stage.nodes[node].label);
+        let seat = &layout.plan.seats[node];
+        let label = &stage.nodes[node].label;
         let lacks_label = seat.badge_width == 0.0 && !label.is_empty() && !is_drawn(label);
         stage.nodes[node].crowd.is_none() && (lacks_label || draw::has_plate(stage.name(node), seat.body))
     };
