@@ -1,4 +1,5 @@
-//! The answers to moves that give the run no command, and so have no twin: a stroke that misses, a moved cut, an undo and a restart.
+//! The answers to moves that give the run no command, and so have no twin: a stroke that misses, a moved cut, a rewind, an undo and a
+//! restart.
 
 use lab::prelude::Command;
 use session::{Run, Undone};
@@ -18,6 +19,11 @@ pub(crate) fn moved_cut(inconsistency: Option<&str>) -> Caption {
     let title =
         inconsistency.map_or("Your cut is consistent.".to_owned(), |it| format!("Your cut is inconsistent: {it}."));
     remark(&title, format!("{RULE} {IS_PAUSED}"))
+}
+
+pub(crate) fn rewound(time_us: u64) -> Caption {
+    let title = format!("You went back to {}, before your latest move.", view::duration(time_us));
+    remark(&title, "Play repeats your moves. A new move here starts a branch without them.".to_owned())
 }
 
 /// The answer to a setting that has opened `run` at its start. `text` names the move and explains it.

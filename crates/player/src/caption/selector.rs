@@ -359,6 +359,9 @@ impl CaptionSelector {
             let mut caption = of_violation(violation, session, stage);
             if let Some(text) = self.violation_text.as_ref().filter(|_| caption.source == CaptionSource::Violation) {
                 caption.text.clone_from(text);
+            } else if let Some((remark, _)) = &self.remark {
+                // A move that has replayed the run may have led straight to the violation.
+                caption.text = format!("{} {}", remark.title, caption.text);
             }
             return by_title(caption);
         }

@@ -6,6 +6,7 @@ use render::interaction::emphasis::Emphasis;
 use session::Session;
 
 use super::Player;
+use crate::caption::remark;
 use crate::catch_up::{Arrival, CatchUp, Progress};
 use crate::comparison::Side;
 use crate::event::{Output, Task, Timer};
@@ -71,6 +72,8 @@ impl Player {
         self.seek(time_us.min(explored_us));
         if time_us > explored_us {
             self.catch_up(CatchUp::new(time_us, Arrival::Stay { plays: false }));
+        } else if self.first.session.has_move_ahead() {
+            self.remark(remark::rewound(time_us));
         }
     }
 

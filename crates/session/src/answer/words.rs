@@ -8,7 +8,6 @@ use lab::info::predicate::FactSource;
 use lab::input::params::Setting;
 use sim::NodeId;
 use view::duration;
-use view::narration::Weight;
 use view::scene::Target;
 
 use super::effects::{Change, Difference, Effects, Span, successes};
@@ -374,13 +373,12 @@ impl Wording<'_> {
         answer
     }
 
-    /// The story's line for the step that ended the user's request, which has the reason for a refusal.
+    /// The story's line for the step that ended the user's request, which has the value, or the reason for a refusal.
     fn request_ending(&self) -> Option<String> {
         let request = self.facts.request?;
         let step = request.result?.step;
         let is_at_client = self.session.look(step)?.node() == Some(request.client);
-        let sentence =
-            self.session.sentence(step).filter(|sentence| is_at_client && sentence.weight > Weight::Routine)?;
+        let sentence = self.session.sentence(step).filter(|_| is_at_client)?;
         Some(format!("{}.", sentence.text.trim_end_matches('.')))
     }
 

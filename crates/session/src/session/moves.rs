@@ -83,6 +83,15 @@ impl Session {
         self.edit_of_branch().is_some() || (0..times_us.len()).any(|index| self.is_new(&times_us, index, &opened_us))
     }
 
+    /// Whether the reader has rewound to before one of their moves.
+    #[must_use]
+    pub fn has_move_ahead(&self) -> bool {
+        let times_us = self.command_times_us();
+        let opened_us = self.opened_times_us();
+        let reached = times_us.partition_point(|&at_us| at_us <= self.explored_us());
+        (self.applied()..reached).any(|index| self.is_new(&times_us, index, &opened_us))
+    }
+
     /// Undoes the latest edit, gesture or command. Returns false if there is none.
     pub fn undo(&mut self) -> bool {
         self.undo_move().is_some()

@@ -309,3 +309,23 @@ fn a_button_on_the_board_names_its_move() {
     let session = page.session();
     assert_eq!(session.name_move(&session.latest_move().unwrap()), "You pressed “Drain Instance 3”.");
 }
+
+#[test]
+fn a_repair_that_leaves_another_fault_offers_to_repair_that() {
+    let mut page = open("tracing");
+    page.send(crash("n1")).wait(500).send(crash("n2")).wait(8_000);
+    page.send(Event::ExecuteJson(json!({"do": "restart", "node": "n2"}))).wait(6_000);
+    assert_eq!(page.caption().title, "Another fault remains: Web is down.");
+    assert_eq!(page.caption().next_step.as_ref().unwrap().label, "Restart");
+
+    page.send(Event::TakeNextStep).wait(10_000);
+    assert!(!page.caption().title.contains("remains"), "{:?}", page.caption());
+}
+
+#[test]
+fn a_pause_without_a_result_says_what_it_does_to_its_node() {
+    let mut page = open("tracing");
+    page.send(crash("n1")).wait(8_000);
+    page.send(Event::ExecuteJson(json!({"do": "pause", "node": "n3"}))).wait(6_000);
+    assert_eq!(page.caption().title, "Billing keeps its memory, and its messages and timers wait.");
+}

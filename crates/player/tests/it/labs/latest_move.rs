@@ -227,3 +227,16 @@ fn a_partition_that_leaves_links_does_not_cut_off() {
     page.send(Event::Execute(partition(&[&["n1"], &["n3"]])));
     assert_eq!(page.caption().title, "You separated Alice from Carol.");
 }
+
+#[test]
+fn a_rewind_past_a_move_says_that_play_repeats_it() {
+    let mut page = open("raft-election");
+    let move_us = page.time_us();
+    page.send(crash("n1")).wait(4_000).send(Event::SeekInSlices(move_us + 1));
+    assert!(page.caption().sentences().contains("You crashed"), "{:?}", page.caption());
+
+    page.send(Event::SeekInSlices(move_us / 2));
+    assert!(page.caption().title.ends_with("before your latest move."), "{:?}", page.caption());
+    page.play().wait(20_000);
+    assert!(page.caption().sentences().contains("You crashed"), "{:?}", page.caption());
+}

@@ -108,6 +108,9 @@ impl Situation<'_> {
         let name = self.names.of(client);
         let usable = usable_servers(self.world, client).count();
         let mut text = format!("{name} needs {}, and can use {usable}.", self.describe_need(client));
+        if !only_reads(self.world, client) && self.config.read_quorum() < self.config.write_quorum() {
+            text += " A write first asks R replicas for the version.";
+        }
         if !blocked.is_empty() {
             text += &format!(" {} none.", self.subject(blocked, "still has", "still have"));
         }
