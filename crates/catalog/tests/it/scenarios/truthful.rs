@@ -236,3 +236,16 @@ fn a_line_says_that_it_has_waited_for_a_slow_message() {
 fn a_fault_does_not_take_the_result_of_background_work() {
     super::errors("pipeline\nProcess stall 3 200\nwait 5s\nexpect request succeeds");
 }
+
+#[test]
+fn a_write_that_reaches_its_named_server_only_through_another_gets_a_warning() {
+    let warnings_for = |server: &str| super::warnings(&format!("chain: Oslo, Paris, Tokyo\nwrite x=1 to {server}"));
+    assert!(warnings_for("Paris")[0].contains("sends this to Oslo first, not to Paris"));
+    assert_eq!(warnings_for("Oslo"), [""; 0]);
+}
+
+#[test]
+fn a_restart_brings_back_a_crashed_node_whose_pause_had_no_effect() {
+    let commands = super::commands("raft: A, B, C\ncrash C\npause C for 1s\nrestart C");
+    assert!(format!("{commands:?}").to_lowercase().contains("restart"), "{commands:?}");
+}

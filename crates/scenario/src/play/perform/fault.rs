@@ -88,7 +88,11 @@ impl Performer {
             Action::Crash(nodes) | Action::Pause(nodes) => {
                 let nodes = self.playhead.nodes(nodes)?;
                 self.apply_part_of_fault(fault)?;
-                self.outage_ends_us.extend(nodes.iter().map(|&node| (node, end_us)));
+                // The end of a pause does not bring back a node that is down.
+                let ends_outage = |&&node: &&MemberId| {
+                    matches!(fault, Action::Crash(_)) || self.playhead.cast[node].condition != Condition::Crashed
+                };
+                self.outage_ends_us.extend(nodes.iter().filter(ends_outage).map(|&node| (node, end_us)));
                 let undo = if matches!(fault, Action::Crash(_)) { NamedCommand::Restart } else { NamedCommand::Resume };
                 nodes.into_iter().map(|node| Repair::Command(undo(self.id(node)))).collect()
             }

@@ -45,7 +45,8 @@ impl Performer {
             let RequestEffects { end_us, reached, deliveries } = self.playhead.follow_request()?;
             if let Some(server) = dispatch.server {
                 self.check_reached(request, server, &reached)?;
-                if turn == 1 && !reached.contains(&server) {
+                let is_sent_there = deliveries.iter().any(|it| (it.from, it.to) == (dispatch.node, server));
+                if turn == 1 && !is_sent_there {
                     self.check_first_server(request, server, step);
                 }
             }
