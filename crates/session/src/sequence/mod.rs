@@ -108,7 +108,8 @@ pub fn of_story(story: &Story<'_>) -> Result<Sequence, InputError> {
 fn diagram(tracer: &Tracer, steps: &[StoryStep], listed_names: &[String]) -> Sequence {
     let selection = select::select(&tracer.trace, steps, tracer.session.reveal());
     let (sequence, events) = events::list(tracer, &selection, steps, listed_names);
-    Sequence { rows: order::rows(&sequence, events), ..sequence }
+    let (_, usual_latency_us) = tracer.session.core().net().cluster().link.latency_us;
+    Sequence { rows: order::rows(&sequence, events, usual_latency_us), ..sequence }
 }
 
 /// The types of message with the most arrows, until the rest would fit.

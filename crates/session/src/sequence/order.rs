@@ -2,14 +2,18 @@
 //!
 //! Concurrent events can be drawn in any order. So a departure may move down and an arrival up, as long as neither passes another
 //! event of its own lifeline, or a command. An arrow that is overtaken keeps both rows, and crosses the others.
+//!
+//! A message of ordinary latency that changes nothing drawn may pass a command too. It only happened to be in flight then.
 
-use view::lens::sequence::{Content, Row, Sequence, SpanKind};
+use view::lens::sequence::{Content, Fate, Row, Sequence, SpanKind};
 
 use super::events::{Barrier, Event};
 
-pub fn rows(sequence: &Sequence, events: Vec<Event>) -> Vec<Row> {
-    let mut joiner =
-        Joiner { sequence, events: events.into_iter().map(Some).collect(), deferred: Vec::new(), rows: Vec::new() };
+/// `usual_latency_us` is the longest time that a message takes without a fault.
+pub fn rows(sequence: &Sequence, events: Vec<Event>, usual_latency_us: u64) -> Vec<Row> {
+    let is_incidental = incidental_arrows(sequence, &events, usual_latency_us);
+    let events = events.into_iter().map(Some).collect();
+    let mut joiner = Joiner { sequence, is_incidental, events, deferred: Vec::new(), rows: Vec::new() };
     for index in 0..joiner.events.len() {
         joiner.place(index);
     }
@@ -17,8 +21,30 @@ pub fn rows(sequence: &Sequence, events: Vec<Event>) -> Vec<Row> {
     joiner.rows
 }
 
+/// For each arrow, whether it is delivered in time, and its arrival changes nothing drawn.
+fn incidental_arrows(sequence: &Sequence, events: &[Event], usual_latency_us: u64) -> Vec<bool> {
+    let mut departures_us = vec![0; sequence.arrows.len()];
+    let mut is_incidental = vec![false; sequence.arrows.len()];
+    for (index, Event { row, .. }) in events.iter().enumerate() {
+        match row.content {
+            Content::Departure(arrow) => departures_us[arrow] = row.time_us,
+            Content::Arrival(arrow) if sequence.arrows[arrow].fate == Fate::Delivered => {
+                let has_effect = events.get(index + 1).is_some_and(|it| it.row.event == row.event && is_mark(&it.row));
+                is_incidental[arrow] = !has_effect && row.time_us <= departures_us[arrow] + usual_latency_us;
+            }
+            _ => {}
+        }
+    }
+    is_incidental
+}
+
+const fn is_mark(row: &Row) -> bool {
+    matches!(row.content, Content::Chip(_) | Content::Begin(_) | Content::End(_))
+}
+
 struct Joiner<'a> {
     sequence: &'a Sequence,
+    is_incidental: Vec<bool>,
     /// An event is taken out once it has its row, or is deferred.
     events: Vec<Option<Event>>,
     /// The departures that wait for their arrival, each with its arrow.
@@ -123,14 +149,18 @@ impl Joiner<'_> {
         }
         let later =
             self.events.iter().enumerate().skip(departure).filter_map(|(index, it)| Some((index, it.as_ref()?)));
-        let mut reachable = later.take_while(|(_, event)| event.barrier == Barrier::None);
+        let barrier_max = if self.is_incidental[arrow] { Barrier::Command } else { Barrier::None };
+        let mut reachable = later.take_while(|(_, event)| event.barrier <= barrier_max);
         let (index, next) = reachable.find(|(_, event)| self.lifeline(&event.row) == Some(receiver))?;
         (next.row.content == Content::Arrival(arrow)).then_some(index)
     }
 
     /// Draws a whole arrow now, and moves the chips that its arrival causes up with it.
     fn join(&mut self, arrow: usize, departure: &Row, arrival: usize) {
-        let Some(Event { row, .. }) = self.events[arrival].take() else { return };
+        let Some(Event { row, barrier }) = self.events[arrival].take() else { return };
+        if let Some(next) = self.events[arrival..].iter_mut().flatten().next() {
+            next.barrier = next.barrier.max(barrier);
+        }
         let event = row.event;
         self.make_way(departure);
         self.rows.push(Row { step: departure.step, content: Content::Arrow(arrow), ..row });
@@ -138,8 +168,7 @@ impl Joiner<'_> {
         let receiver = Some(self.sequence.arrows[arrow].to);
         for index in arrival + 1..self.events.len() {
             let is_effect = |row: &Row| {
-                let is_mark = matches!(row.content, Content::Chip(_) | Content::Begin(_) | Content::End(_));
-                is_mark && row.event == event && row.step == departure.step && self.lifeline(row) == receiver
+                is_mark(row) && row.event == event && row.step == departure.step && self.lifeline(row) == receiver
             };
             if !self.events[index].as_ref().is_some_and(|next| is_effect(&next.row)) {
                 break;

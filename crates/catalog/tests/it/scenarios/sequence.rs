@@ -198,3 +198,15 @@ fn a_partition_whose_sides_alternate_gets_a_remark_instead_of_lines() {
     assert!(description("A, C, E | B, D").contains("The network splits: A, C, E | B, D"));
     assert!(!description("A, B, C | D, E").contains("The network splits"));
 }
+
+#[test]
+fn a_message_crosses_a_heading_only_if_it_is_late() {
+    let crossing_count = |set_up: &str| {
+        let story = format!(
+            "distributed-lock: Alice, Bob\nshow sequence\n{set_up}Alice acquires lock\ncut Bob -> Alice: A cut.\nwait 1s"
+        );
+        sequence(&story).rows.iter().filter(|row| matches!(row.content, Content::Departure(_))).count()
+    };
+    assert_eq!(crossing_count(""), 0);
+    assert_ne!(crossing_count("slow Alice - Database 400ms\n"), 0);
+}

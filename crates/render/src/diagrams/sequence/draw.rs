@@ -17,10 +17,12 @@ use crate::shapes::text::Font;
 const CLEARANCE: f64 = 7.0;
 const HEAD_LENGTH: f64 = 9.0;
 /// The width and the height of a tooth of the line along a cut.
-const TOOTH: Size = Size::new(4.0, 12.0);
+const TOOTH: Size = Size::new(4.0, 8.0);
 /// The hue of a band that waits.
 const WAITING_HUE: u32 = 1;
 const DASHED_HEIGHT_MIN: f64 = 30.0;
+/// A shorter highlight would look like a chip without its text.
+const HIGHLIGHT_HEIGHT_MIN: f64 = 70.0;
 
 struct Painter<'a> {
     sequence: &'a Sequence,
@@ -107,13 +109,16 @@ impl Painter<'_> {
                 SpanKind::Request => fill(Color::Panel).stroke(Color::Frame, 1.4),
                 SpanKind::Paused => fill(Color::Chip).stroke(Color::Mute, 1.2).dashed_if(true),
                 SpanKind::Down => fill(Color::FaultGround).stroke(Color::Fault, 1.2).dashed_if(true),
-                SpanKind::Highlight => fill(Color::Glow),
+                SpanKind::Highlight => fill(Color::Glow).stroke(Color::Accent, 1.6),
                 SpanKind::Cut => {
                     draw_cut(out, x + self.layout.pitch / 2.0, top, bottom);
                     continue;
                 }
             };
             let width = span_width(kind);
+            let least =
+                if kind == SpanKind::Highlight { (top + HIGHLIGHT_HEIGHT_MIN).min(self.front + 8.0) } else { top };
+            let bottom = bottom.max(least);
             out.rect(Rect::new(x - width / 2.0, top, width, bottom - top), 4.0, style);
         }
     }
@@ -158,7 +163,8 @@ impl Painter<'_> {
             Fate::InFlight => x - direction * self.layout.pitch * 0.4,
             Fate::Lost => {
                 let gaps = arrow.from.min(arrow.to)..arrow.from.max(arrow.to);
-                let is_down = self.open_spans(row, SpanKind::Down).contains(&arrow.to);
+                // A line further along the way need not cut this link.
+                let is_down = gaps.len() > 1 && self.open_spans(row, SpanKind::Down).contains(&arrow.to);
                 let cut = self
                     .open_spans(row, SpanKind::Cut)
                     .into_iter()
@@ -227,7 +233,7 @@ impl Painter<'_> {
 
 const fn span_width(kind: SpanKind) -> f64 {
     match kind {
-        SpanKind::Highlight => 44.0,
+        SpanKind::Highlight => 34.0,
         SpanKind::Paused | SpanKind::Down => 24.0,
         SpanKind::Band(_) => 12.0,
         SpanKind::Request => 8.0,

@@ -3,6 +3,7 @@
 use view::geometry::{Point, Size};
 use view::lens::sequence::{Arrow, Content, Fate, Row, Sequence, SpanKind};
 
+use crate::shapes::obstacles::is_blocked;
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -51,6 +52,14 @@ impl Block {
 
 pub fn line_height(font: Font) -> f64 {
     (font.size * 1.2).round()
+}
+
+/// Keeps a label's last number in the line of the word before it. Alone before its count, it would read as a product: "2 ×13".
+fn bind_last_words(text: &str) -> String {
+    match text.rsplit_once(' ') {
+        Some((start, last)) if last.starts_with(|it: char| it.is_ascii_digit()) => format!("{start}\u{a0}{last}"),
+        _ => text.to_owned(),
+    }
 }
 
 /// The place of a row.
@@ -115,6 +124,7 @@ impl Layout {
             layout.places.push(place);
         }
         layout.attach_spans(sequence);
+        layout.clear_steep_arrows(sequence);
         layout.size.height = (layout.bottom + FOOT_HEIGHT).ceil();
         layout
     }
@@ -199,7 +209,8 @@ impl Layout {
 
     /// Puts an arrow's label above its start: between the sender and its neighbor if it fits there.
     fn departure(&self, arrow: &Arrow, slope: Slope) -> Place {
-        let text = arrow.text() + if arrow.fate == Fate::InFlight { " (in\u{a0}flight)" } else { "" };
+        let text = if arrow.count > 1 { bind_last_words(&arrow.text()) } else { arrow.text() };
+        let text = text + if arrow.fate == Fate::InFlight { " (in\u{a0}flight)" } else { "" };
         let (from, to) = (self.x(arrow.from), self.x(arrow.to));
         let padding = Size::new(3.0, 0.0);
         let fits_first_gap = LABEL_FONT.width(&text) + 22.0 <= self.pitch;
@@ -242,6 +253,43 @@ impl Layout {
         Block { rect: Rect { y, ..block.rect }, ..block }
     }
 
+    /// Slides each chip, note and remark sideways, as little as possible, until no arrow passes behind it. One on a lifeline stays on it.
+    fn clear_steep_arrows(&mut self, sequence: &Sequence) {
+        const STEP: f64 = 4.0;
+        const OVERHANG_MIN: f64 = 10.0;
+        let arrows = sequence.arrows.iter().zip(&self.arrow_ys).filter(|(_, [top, bottom])| bottom - top > SLOPE);
+        let lines: Vec<[Point; 2]> = arrows
+            .map(|(arrow, &[top, bottom])| [Point::new(self.x(arrow.from), top), Point::new(self.x(arrow.to), bottom)])
+            .collect();
+        let is_crossed = |rect: &Rect| lines.iter().any(|line| is_blocked(line, &[rect.grown(2.0)]));
+
+        for (index, row) in sequence.rows.iter().enumerate() {
+            let lifeline = match &row.content {
+                Content::Chip(chip) => Some(chip.lifeline),
+                Content::Note(lifeline, _) => Some(*lifeline),
+                Content::Gap(_) | Content::Remark(..) => None,
+                _ => continue,
+            };
+            let home = self.places[index].block.rect;
+            if !is_crossed(&home) {
+                continue;
+            }
+
+            let is_free = |rect: &Rect| {
+                let mut others = self.places.iter().enumerate().filter(|&(other, _)| other != index);
+                (2.0..=self.size.width - 2.0 - rect.width).contains(&rect.x)
+                    && lifeline.is_none_or(|it| (self.x(it) - rect.center().x).abs() <= rect.width / 2.0 - OVERHANG_MIN)
+                    && !is_crossed(rect)
+                    && others.all(|(_, other)| !other.block.rect.intersects(&rect.grown(1.0)))
+            };
+            let shifts =
+                (1..(self.size.width / STEP) as u32).flat_map(|step| [STEP, -STEP].map(|it| it * f64::from(step)));
+            if let Some(rect) = shifts.map(|shift| home.moved(Point::new(shift, 0.0))).find(is_free) {
+                self.places[index].block.rect = rect;
+            }
+        }
+    }
+
     /// Moves each end of a span to the chip or the arrow that follows it on its lifeline. Downtime ends at the chip of its repair.
     fn attach_spans(&mut self, sequence: &Sequence) {
         for (index, row) in sequence.rows.iter().enumerate() {
@@ -270,5 +318,41 @@ impl Layout {
             };
             self.places[index].y = y;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use view::lens::sequence::{Lifeline, Tone};
+    use view::scene::NodeKind;
+
+    use super::*;
+
+    /// An arrow from the first lifeline to another, which passes a remark.
+    fn layout_of(label: &str, count: usize, to: usize) -> Layout {
+        let lifeline = |name: &str| Lifeline { id: name.to_owned(), name: name.to_owned(), kind: NodeKind::Client };
+        let label = label.to_owned();
+        let remark = Content::Remark("The link is cut".to_owned(), Tone::Plain);
+        let contents = [Content::Departure(0), remark, Content::Arrival(0)];
+        let sequence = Sequence {
+            lifelines: ["A", "B", "C", "D"].map(lifeline).into(),
+            arrows: vec![Arrow { from: 0, to, kind: "Write", label, count, is_reply: false, fate: Fate::Delivered }],
+            spans: Vec::new(),
+            rows: contents.map(|content| Row { step: None, event: 0, time_us: 0, content }).into(),
+        };
+        Layout::new(&sequence, None)
+    }
+
+    #[test]
+    fn a_remark_makes_way_for_an_arrow() {
+        let layout = layout_of("write", 1, 2);
+        let [top, bottom] = layout.arrow_ys[0];
+        let line = [Point::new(layout.x(0), top), Point::new(layout.x(2), bottom)];
+        assert!(!is_blocked(&line, &[layout.places[1].block.rect]));
+    }
+
+    #[test]
+    fn a_number_is_not_wrapped_alone_with_the_count() {
+        assert_eq!(layout_of("write, token 2", 13, 1).places[0].block.lines, ["write,", "token\u{a0}2\u{a0}×13"]);
     }
 }
