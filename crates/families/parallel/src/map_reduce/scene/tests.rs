@@ -110,16 +110,16 @@ fn a_text_is_drawn_as_far_as_its_job_has_come() {
     let splits = "to be or | not to be | 1. Map";
     let pairs = "to, 1 | be, 1 | or, 1 | not, 1 | to, 1 | be, 1";
     let at_ms = |time_ms| watched("input=text").session_at_ms(time_ms);
-    assert_eq!(columns(&at_ms(500)), [splits, "", "2. Shuffle", "", "3. Reduce"]);
-    assert_eq!(columns(&at_ms(1_150)), [splits, pairs, "2. Shuffle", "", "3. Reduce"]);
-    assert_eq!(columns(&at_ms(1_400)), [splits, pairs, "2. Shuffle", "be | not | to | or", "3. Reduce"]);
+    assert_eq!(columns(&at_ms(500)), [splits, "", "", "2. Shuffle", "3. Reduce"]);
+    assert_eq!(columns(&at_ms(1_150)), [splits, pairs, "", "2. Shuffle", "3. Reduce"]);
+    assert_eq!(columns(&at_ms(1_400)), [splits, pairs, "", "be | not | to | or | 2. Shuffle", "3. Reduce"]);
     assert_eq!(scene(&at_ms(1_400)).moves.len(), 6);
 
     let finished = key_moment(&ENTRY);
     save(&finished, "key");
     assert_eq!(
         columns(&finished),
-        [splits, pairs, "2. Shuffle", "be | not | to | or", "be: 2 | not: 1 | to: 2 | or: 1 | 3. Reduce"]
+        [splits, pairs, "", "be | not | to | or | 2. Shuffle", "be: 2 | not: 1 | to: 2 | or: 1 | 3. Reduce"]
     );
     let Content::Graph(graph) = scene(&finished).board.remove(0).content else { panic!("no graph") };
     let workers = |column| -> Vec<&str> {

@@ -14,8 +14,7 @@ use super::{Context, JobScene, coordinator, current, worker_name};
 /// The columns of the picture.
 const SPLITS: u32 = 0;
 const PAIRS: u32 = 1;
-/// Only arrows cross this one.
-const SHUFFLE: u32 = 2;
+/// The column before this one is free for the arrows of the shuffle.
 const GROUPS: u32 = 3;
 const COUNTS: u32 = 4;
 
@@ -71,7 +70,7 @@ fn add_tile(graph: &mut Graph, tile: Tile) -> usize {
 
 /// Names the phases in the first row, where that is free.
 fn add_headings(graph: &mut Graph) {
-    for (column, title) in [(SPLITS, "1. Map"), (SHUFFLE, "2. Shuffle"), (COUNTS, "3. Reduce")] {
+    for (column, title) in [(SPLITS, "1. Map"), (GROUPS, "2. Shuffle"), (COUNTS, "3. Reduce")] {
         let at = (column, 0);
         if graph.tiles.iter().all(|tile| tile.at != at) {
             graph.tiles.push(Tile { at, title: title.into(), state: CellState::Hollow, ..Tile::default() });

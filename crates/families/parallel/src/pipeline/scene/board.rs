@@ -113,6 +113,9 @@ fn worker_tile(worker: Worker, process: Option<&Process>, config: &Config) -> Ti
         Activity::Absent if worker.index < workers && process.is_some_and(|process| process.has_ended(stage)) => {
             ("done".to_owned(), String::new(), CellState::Done)
         }
+        Activity::Absent if worker.index < workers && process.is_none() => {
+            ("stopped".to_owned(), String::new(), CellState::Pending)
+        }
         Activity::Absent => (String::new(), String::new(), CellState::Hollow),
     };
     let hue = if state == CellState::Active { HUE } else { None };

@@ -65,6 +65,14 @@ fn graph(pool: Option<&Pool>, workers: &[(usize, Worker)]) -> Graph {
     if pool.is_none() {
         tiles.iter_mut().for_each(|tile| tile.text = "down".to_owned());
     }
+    if tiles.is_empty() {
+        tiles.push(Tile {
+            title: "Workers".into(),
+            text: "exited".into(),
+            state: CellState::Hollow,
+            ..Tile::default()
+        });
+    }
     let tiles_max = (ROWS * POOL_COLUMNS) as usize;
     if tiles.len() > tiles_max {
         tiles.truncate(tiles_max - 1);

@@ -110,7 +110,9 @@ impl LatencyCurve {
             Series { label: "Measured so far".into(), points, hue: hue(1), measured: true },
             Series { label: "100 %".into(), points: vec![(FULL_PPM, 0), (FULL_PPM, top_us)], ..Series::default() },
         ];
-        let (x_max, y_max) = ((LOAD_MAX_PPM, "120 %".into()), (top_us, top_label));
+        let end_label = if theory::load_ppm(config) > LOAD_MAX_PPM { "≥ 120 %" } else { "120 %" };
+        let x_max = (LOAD_MAX_PPM, end_label.into());
+        let y_max = (top_us, top_label);
         let curve = Curve { x_max, y_max, series, current: Some(self.dot(config, top_us)) };
         BoardPart::new("Latency by utilization", Content::Curve(curve))
     }

@@ -45,11 +45,11 @@ pub(super) fn balancer(
 ) -> Card {
     let load = load_percent(world);
     let is_overloaded = load.is_some_and(|percent| percent >= 100);
-    let rows = vec![
-        Row::new("Policy", policy_name(world.config().policy)),
-        Row::new("Load", load.map(|percent| format!("{percent} %")).unwrap_or_default())
-            .mark_if(is_overloaded, Mark::Wrong),
-    ];
+    let mut rows = vec![Row::new("Policy", policy_name(world.config().policy))];
+    if world.config().automatic {
+        let text = load.map(|percent| format!("{percent} %")).unwrap_or_default();
+        rows.push(Row::new("Load", text).mark_if(is_overloaded, Mark::Wrong));
+    }
     let status = match comparison {
         _ if fails_open(world) => Some(Status::new(StatusKind::Trouble, "Failing open")),
         Some(comparison) if queues::is_focused(world.config(), display) => Some(comparison.status(names)),
@@ -148,10 +148,14 @@ pub(super) fn is_connected(node: NodeId, world: &World<Node>) -> bool {
 }
 
 /// Returns the rate of the requests that reach the balancer, as a percentage of the capacity of the servers in rotation, if there
-/// are any.
+/// are any and the clients send on their own.
 pub(super) fn load_percent(world: &World<Node>) -> Option<u64> {
     const PPM: u64 = 1_000_000;
     let config = world.config();
+    if !config.automatic {
+        return None;
+    }
+
     let speed_ppm = |number: usize| match server_state(number, world).map(|server| server.health) {
         Some(Health::Slow(times)) => u64::from(config.speed(number)) * PPM / times.max(1),
         _ => u64::from(config.speed(number)) * PPM,
