@@ -31,7 +31,7 @@ pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
             ranges.has_no_lookups = ranges.probe.is_none();
         }
         // A blank part stays in a panel if another panel fills it. Without its rows, it would be a bare title.
-        if !is_blank(part) {
+        if !is_blank(part, stage.time_us) {
             remove_spare_rows(&mut part.content);
         }
     }
@@ -41,6 +41,10 @@ pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
         if headline.history.array_windows().all(|[a, b]| a == b) {
             headline.history.clear();
         }
+    }
+    if !fault_headlines.is_empty() && scene.architecture.is_some() {
+        // An architecture is narrow, and would shorten a third headline.
+        scene.headlines.truncate(1);
     }
     scene.headlines.splice(0..0, fault_headlines);
     scene.shelves.retain(|shelf| !still.blank_shelves.contains(&shelf.kind));
@@ -59,7 +63,8 @@ pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
     }
 }
 
-/// The faults that no link can show: a loss on all links, and one between two nodes of a ring.
+/// The faults that no link can show: a loss on all links, and one between two nodes of a ring or between two components
+/// that do not call each other.
 fn fault_headlines(still: &StillMarks, stage: &Stage) -> Vec<Headline> {
     let headline = |label: String, value: &String| Headline {
         label: label.into(),
@@ -73,9 +78,19 @@ fn fault_headlines(still: &StillMarks, stage: &Stage) -> Vec<Headline> {
     }
 
     let is_ring = stage.scene.as_ref().is_some_and(|scene| scene.overlay.is_some());
-    for fault in still.link_faults.iter().filter(|fault| is_ring && !fault.is_cut) {
-        let ends = (0..stage.nodes.len()).filter(|&node| fault.ends.contains(&stage.nodes[node].id));
-        headlines.push(headline(ends.map(|node| stage.name(node)).collect::<Vec<_>>().join("–"), &fault.text));
+    let architecture = stage.scene.as_ref().and_then(|scene| scene.architecture.as_ref());
+    for fault in &still.link_faults {
+        let ends: Vec<usize> = (0..stage.nodes.len()).filter(|&it| fault.ends.contains(&stage.nodes[it].id)).collect();
+        let lacks_call = architecture.is_some_and(|architecture| {
+            let has_end =
+                |component: usize| architecture.components[component].nodes.iter().any(|it| ends.contains(it));
+            !architecture.calls.iter().any(|call| has_end(call.from) && has_end(call.to))
+        });
+        if is_ring && !fault.is_cut || lacks_call {
+            let names: Vec<&str> = ends.iter().map(|&node| stage.name(node)).collect();
+            let value = if fault.is_cut { &stage.renames.reword("cut") } else { &fault.text };
+            headlines.push(headline(names.join("–"), value));
+        }
     }
     headlines
 }
@@ -84,7 +99,7 @@ fn fault_headlines(still: &StillMarks, stage: &Stage) -> Vec<Headline> {
 #[must_use]
 pub fn blank_parts(stage: &Stage) -> Vec<usize> {
     let board = stage.scene.as_ref().map_or(&[][..], |scene| &scene.board);
-    (0..board.len()).filter(|&index| is_blank(&board[index])).collect()
+    (0..board.len()).filter(|&index| is_blank(&board[index], stage.time_us)).collect()
 }
 
 /// The kinds of shelves of which none has an entry.
@@ -95,7 +110,7 @@ pub fn blank_shelves(stage: &Stage) -> Vec<ShelfKind> {
     [ShelfKind::Log, ShelfKind::Queue].into_iter().filter(is_blank).collect()
 }
 
-fn is_blank(part: &BoardPart) -> bool {
+fn is_blank(part: &BoardPart, now_us: u64) -> bool {
     let is_placeholder = |cell: &Cell| cell.state == CellState::Hollow && cell.text.is_empty();
     // In a node's own part, an empty row with a label says something about that node.
     (part.owner.is_none() || part.title.is_empty() && matches!(part.content, Content::Graph(_)))
@@ -103,7 +118,12 @@ fn is_blank(part: &BoardPart) -> bool {
             Content::Strips(strips) => {
                 strips.rows.iter().all(|row| row.note.is_none() && row.cells.iter().all(is_placeholder))
             }
-            Content::Lanes(lanes) => lanes.lanes.iter().all(|lane| lane.spans.is_empty()),
+            Content::Lanes(lanes) => {
+                // Work that has only just begun is a hairline.
+                let hairline = lanes.window.1.saturating_sub(lanes.window.0) / 200;
+                let mut spans = lanes.lanes.iter().flat_map(|lane| &lane.spans);
+                spans.all(|span| span.running && now_us.saturating_sub(span.from) <= hairline)
+            }
             Content::Ranges(ranges) => ranges.rows.iter().all(|row| row.bars.is_empty() && row.keys.is_empty()),
             Content::Histogram(columns) => {
                 // Columns that can be pressed compare runs, which takes two.
@@ -141,7 +161,8 @@ fn remove_spare_rows(content: &mut Content) {
             ranges.rows.truncate(ranges.rows.iter().rposition(has_data).map_or(usize::MAX, |last| last + 2));
         }
         Content::Graph(graph) => shrink_grid(graph),
-        Content::Listing(_) | Content::Histogram(_) | Content::Curve(_) | Content::Ruler(_) => {}
+        Content::Curve(curve) => curve.series.retain(|series| !series.points.is_empty()),
+        Content::Listing(_) | Content::Histogram(_) | Content::Ruler(_) => {}
     }
 }
 

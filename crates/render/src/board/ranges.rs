@@ -138,7 +138,7 @@ impl<'a> RangesPicture<'a> {
     }
 }
 
-/// Draws the keys of a narrow bar: side by side, one above the other, or shortened to their first letters.
+/// Draws the keys of a narrow bar: side by side, one above the other, or as their initials. Longer scraps would look cut off.
 fn draw_narrow_keys(out: &mut Drawing, keys @ [low, high]: [&str; 2], rect: Rect, ink: Color) {
     const LINE_HEIGHT: f64 = 13.0;
     let fits = |text: &str| Font::SMALL.width(text) + 4.0 <= rect.width;
@@ -148,7 +148,7 @@ fn draw_narrow_keys(out: &mut Drawing, keys @ [low, high]: [&str; 2], rect: Rect
         for (line, side) in [(first_line.as_str(), -0.5), (high, 0.5)] {
             out.text(rect.center().moved(0.0, side * LINE_HEIGHT), line, Font::SMALL, Anchor::Middle, ink);
         }
-    } else if let Some(text) = [usize::MAX, 3, 2, 1].map(range).into_iter().find(|text| fits(text)) {
+    } else if let Some(text) = [usize::MAX, 1].map(range).into_iter().find(|text| fits(text)) {
         out.text(rect.center(), &text, Font::SMALL, Anchor::Middle, ink);
     }
 }

@@ -25,6 +25,8 @@ struct Measures {
     pitch: f64,
     columns_min: usize,
     label_width: f64,
+    /// The room that the cells are moved right by, where there is enough.
+    indent: f64,
     more_width: f64,
     note_width: f64,
     upper_flag_height: f64,
@@ -38,11 +40,15 @@ impl Measures {
         let cell_width =
             if strips.chars == 0 { 12.0 } else { (strips.chars as f64 * (CHAR_WIDTH + 0.6) + 10.0).max(25.0) };
         let cursors = strips.rows.iter().map(|row| row.cursors.len()).max().unwrap_or(0);
+        let flags = strips.rows.iter().flat_map(|row| &row.cursors).map(|cursor| flag_width(&cursor.label));
+        let widest_flag = flags.fold(0.0, f64::max).ceil() + 1.0;
         let narrow_columns = if strips.chars == 0 { 12 } else { 5 };
         Self {
             pitch: strips.headings.iter().map(|it| Font::SMALL.width(it) + 3.0).fold(cell_width, f64::max),
             columns_min: if is_table { strips.columns } else { strips.columns.min(narrow_columns) },
             label_width: column_width(strips.label_chars),
+            // Two flags on one side of a row need opposite sides of their bars.
+            indent: if cursors > 2 { (widest_flag - column_width(strips.label_chars)).max(0.0) } else { 0.0 },
             more_width: if is_table { 4.0 } else { MORE_WIDTH },
             note_width: if strips.note_chars == 0 { 0.0 } else { column_width(strips.note_chars) + 12.0 },
             upper_flag_height: if cursors > 1 { FLAG_HEIGHT } else { 0.0 },
@@ -84,16 +90,18 @@ impl<'a> StripsPicture<'a> {
     pub fn new(strips: &'a Strips, body: Rect) -> Self {
         let measures = Measures::new(strips);
         let note_width = measures.note_width.min(body.width - measures.width(measures.columns_min, 0.0)).max(0.0);
-        let room = body.width - measures.width(0, note_width);
+        let has_spare_room = body.width >= measures.width(measures.columns_min + 2, note_width) + measures.indent;
+        let has_flags = body.height + 0.5 >= size(strips).height;
+        let indent = if has_flags && has_spare_room { measures.indent } else { 0.0 };
+        let room = body.width - indent - measures.width(0, note_width);
         let count = (((room + 0.5) / measures.pitch) as usize).clamp(1, strips.columns.max(1));
         let width = room.min(count as f64 * measures.pitch * 1.35);
 
-        let has_flags = body.height + 0.5 >= size(strips).height;
         let height = if has_flags { ROW_HEIGHT } else { ROW_HEIGHT_MIN };
         let (above, below) =
             if has_flags { (measures.upper_flag_height, measures.lower_flag_height) } else { (0.0, 0.0) };
-        let cells =
-            Rect::new(body.x + measures.label_width, body.y + measures.head_height + above + 1.0, width, height - 3.0);
+        let left = body.x + measures.label_width + indent;
+        let cells = Rect::new(left, body.y + measures.head_height + above + 1.0, width, height - 3.0);
         let note_x = cells.right() + measures.more_width;
         Self { strips, body, cells, count: count as u64, row_pitch: height + above + below, has_flags, note_x }
     }
@@ -193,7 +201,7 @@ impl<'a> StripsPicture<'a> {
 
     /// Places a flag to the left of its bar, to the right, or else beside another flag, as near to its bar as possible.
     fn place_flag(&self, label: &str, Point { x, y }: Point, others: &[Rect]) -> Option<Rect> {
-        let width = Font::SMALL_BOLD.width(label) + 10.0;
+        let width = flag_width(label);
         let neighbors = others.iter().filter(|other| (other.y - y).abs() < 1.0);
         let beside = neighbors.flat_map(|other| [other.x - width, other.right()]);
         let flags = [x - width, x].into_iter().chain(beside).map(|left| Rect::new(left, y, width, FLAG_HEIGHT - 2.0));
@@ -234,6 +242,10 @@ impl<'a> StripsPicture<'a> {
     fn windows(&self) -> impl Iterator<Item = (&'a Strip, Window)> {
         self.strips.rows.iter().enumerate().map(|(index, row)| (row, self.window(index, row)))
     }
+}
+
+fn flag_width(label: &str) -> f64 {
+    Font::SMALL_BOLD.width(label) + 10.0
 }
 
 /// Draws the box of a cursor's flag, and returns the color of its text.

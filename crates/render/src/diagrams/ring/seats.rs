@@ -8,6 +8,7 @@ use view::lens::ring::Circle;
 use super::Model;
 use super::frame::Frame;
 use super::paths::bezier;
+use crate::shapes::obstacles::is_blocked;
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -80,13 +81,22 @@ pub fn place(model: &Model<'_>) -> Vec<Seat> {
     let has_left = |index: usize| circle.member(&stage.nodes[index].id).is_none();
     on_ring.sort_by_key(|&index| (has_left(index), !is_placed_by_user(model, &stage.nodes[index].id)));
     let side = tile_size(model);
+    // Among many virtual nodes, a tile on the band would hide other servers' arcs and keys, which are a story's subject.
+    let leaves_band_free = model.reveal.names_keys && circle.tokens.len() > circle.membership.servers.len();
+    let mut leaders = Vec::new();
     for index in on_ring {
         let node = &stage.nodes[index];
         let name_width = if node.is_renamed { (Font::SMALL_BOLD.width(node.short_name()) + 10.0).round() } else { 0.0 };
         let size = Size::new(name_width.clamp(side, 3.0 * side), side);
         let lanes = if has_left(index) { &LANES_OFF_BAND[..] } else { &LANES };
-        seats[index].body = free_tile(frame, seats[index].position.unwrap_or_default(), size, lanes, &taken);
-        taken.push(seats[index].body.grown(1.0));
+        let position = seats[index].position.unwrap_or_default();
+        let beside_band =
+            (leaves_band_free && !has_left(index)).then(|| tile_beside_band(frame, position, size, &taken, &leaders));
+        let body = beside_band.flatten().unwrap_or_else(|| free_tile(frame, position, size, lanes, &taken));
+
+        seats[index].body = body;
+        taken.push(body.grown(1.0));
+        leaders.push([body.center(), frame.point(position, 0.0)]);
     }
     seats
 }
@@ -105,18 +115,31 @@ fn first_positions(circle: &Circle) -> Vec<(&str, u32)> {
     circle.tokens.iter().filter(|token| token.index == 0).map(|it| (circle.name(it.member), it.position)).collect()
 }
 
-/// The free tile nearest to a position. It leaves the band before it changes its angle.
+/// The free tile nearest to a position.
 pub fn free_tile(frame: &Frame, position: u32, size: Size, lanes: &[f64], taken: &[Rect]) -> Rect {
-    for slide in zigzag(SLIDES, 0.5) {
+    let free = tiles_near(frame, position, size, lanes).find(|&tile| frame.is_free(tile, taken));
+    free.unwrap_or_else(|| snapped(frame.point(position, 0.0), size))
+}
+
+/// The nearest free tile that is clear of the band and of all leader lines, and whose own leader line passes no other tile.
+fn tile_beside_band(frame: &Frame, position: u32, size: Size, taken: &[Rect], leaders: &[[Point; 2]]) -> Option<Rect> {
+    const LANES_INSIDE: [f64; 4] = [-1.15, -1.5, -1.9, -2.6];
+    let readout = Rect::around(frame.center, frame.radius, 0.6 * frame.radius);
+    tiles_near(frame, position, size, &LANES_INSIDE).find(|&tile| {
+        frame.is_free(tile, taken)
+            && !tile.intersects(&readout)
+            && tile.corners().into_iter().all(|corner| frame.offset(corner) < -frame.band / 2.0 - 2.0)
+            && !is_blocked(&[tile.center(), frame.point(position, 0.0)], taken)
+            && !leaders.iter().any(|leader| is_blocked(leader, &[tile]))
+    })
+}
+
+/// The tiles for a position, the best first. A tile leaves the band before it changes its angle.
+fn tiles_near(frame: &Frame, position: u32, size: Size, lanes: &[f64]) -> impl Iterator<Item = Rect> {
+    zigzag(SLIDES, 0.5).flat_map(move |slide| {
         let position = frame.advance(position, slide * size.height);
-        for lane in lanes {
-            let tile = snapped(frame.point(position, lane * size.height), size);
-            if frame.is_free(tile, taken) {
-                return tile;
-            }
-        }
-    }
-    snapped(frame.point(position, 0.0), size)
+        lanes.iter().map(move |lane| snapped(frame.point(position, lane * size.height), size))
+    })
 }
 
 /// Offsets of fewer than `steps` pitches to both sides, the nearest first: 0, 1, −1, 2, −2 and so on.

@@ -9,6 +9,7 @@ use super::{CutSum, Plot, Route, Viewport};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 /// The side of a handle, in pixels.
 const HANDLE_SIZE: f64 = 16.0;
@@ -113,7 +114,15 @@ impl Plot<'_> {
             if length > 2.0 * HANDLE_SIZE {
                 let out = &mut out.scope(&message.id);
                 out.line(&[along(10.0 / length), along(1.0 - HANDLE_SIZE / length)], stroke(color, 3.5));
-                labeler.note(out.owner, &self.diagram.renames.reword(text), color, &[0.35, 0.65, 0.5].map(along));
+                let text = self.diagram.renames.reword(text);
+                // A label would hide most of a short arrow.
+                let width = Font::SMALL_BOLD.width(&text);
+                let places = if length < 2.0 * width {
+                    [0.5, -0.5].map(|side| along(0.5).moved(side * (width + 44.0), 0.0)).to_vec()
+                } else {
+                    [0.35, 0.65, 0.5].map(along).to_vec()
+                };
+                labeler.note(out.owner, &text, color, &places);
             }
         }
     }

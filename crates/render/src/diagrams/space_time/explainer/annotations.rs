@@ -28,7 +28,18 @@ impl<'a> Painter<'a> {
 
     /// Whether an event has a label that says how something ended, such as a delivery or a commit.
     pub(super) fn has_outcome(&self, event: u32) -> bool {
-        self.reveal.shows(Part::Labels) && matches!(self.plot.event(event).dot(), Dot::From(_) | Dot::Done | Dot::Wrong)
+        self.reveal.shows(Part::Labels)
+            && (matches!(self.plot.event(event).dot(), Dot::From(_) | Dot::Done | Dot::Wrong) || self.is_bare(event))
+    }
+
+    /// Whether nothing but its label could explain an event of a story, such as a pause.
+    fn is_bare(&self, event: u32) -> bool {
+        let has_arrow = || self.plot.diagram.messages.iter().any(|it| [it.from, it.to].contains(&Some(event)));
+        self.reveal.is_of_story()
+            && self.plot.event(event).annotation.is_none()
+            && !self.is_authored(event)
+            && self.stamp(event).is_empty()
+            && !has_arrow()
     }
 
     /// The start and length of a window that grows to hold whole spans and arrows, or `None` without annotations.
