@@ -21,8 +21,6 @@ const TOOTH: Size = Size::new(4.0, 8.0);
 /// The hue of a band that waits.
 const WAITING_HUE: u32 = 1;
 const DASHED_HEIGHT_MIN: f64 = 30.0;
-/// A shorter highlight would look like a chip without its text.
-const HIGHLIGHT_HEIGHT_MIN: f64 = 70.0;
 
 struct Painter<'a> {
     sequence: &'a Sequence,
@@ -65,8 +63,13 @@ pub fn figures(sequence: &Sequence, layout: &Layout, rows: f64, window: Rect) ->
     }
     for (index, (lifeline, name)) in sequence.lifelines.iter().zip(&layout.names).enumerate() {
         let out = &mut out.scope(index);
-        out.icon(lifeline.kind.icon(), Point::new(layout.x(index), window.y + ICON_HEIGHT / 2.0), 20.0, Color::Ink);
+        let icon = Point::new(layout.x(index), window.y + ICON_HEIGHT / 2.0);
         let rect = name.rect.moved(Point::new(0.0, window.y));
+        if painter.has_highlighted(index) {
+            let halo = rect.union(&Rect::around(icon, 40.0, 20.0)).grown(4.0);
+            out.scope("highlight").rect(halo, 8.0, fill(Color::Glow).stroke(Color::Accent, 1.6));
+        }
+        out.icon(lifeline.kind.icon(), icon, 20.0, Color::Ink);
         lines(out, &Block { rect, ..name.clone() }, NAME_FONT, Color::Ink);
     }
     out.figures
@@ -77,6 +80,13 @@ impl Painter<'_> {
     fn shown(&self) -> impl Iterator<Item = (usize, &Content, &Place)> {
         let rows = self.sequence.rows.iter().zip(&self.layout.places).take(self.rows.ceil() as usize);
         rows.enumerate().map(|(index, (row, place))| (index, &row.content, place))
+    }
+
+    /// Whether a lifeline has had a highlight so far. Its name shows that, and the color of its line shows when.
+    fn has_highlighted(&self, lifeline: usize) -> bool {
+        let highlight = Span { lifeline, kind: SpanKind::Highlight };
+        self.shown()
+            .any(|(_, content, _)| matches!(*content, Content::Begin(it) if self.sequence.spans[it] == highlight))
     }
 
     fn draw_spans(&self, out: &mut Drawing) {
@@ -109,16 +119,13 @@ impl Painter<'_> {
                 SpanKind::Request => fill(Color::Panel).stroke(Color::Frame, 1.4),
                 SpanKind::Paused => fill(Color::Chip).stroke(Color::Mute, 1.2).dashed_if(true),
                 SpanKind::Down => fill(Color::FaultGround).stroke(Color::Fault, 1.2).dashed_if(true),
-                SpanKind::Highlight => fill(Color::Glow).stroke(Color::Accent, 1.6),
+                SpanKind::Highlight => fill(Color::Accent),
                 SpanKind::Cut => {
                     draw_cut(out, x + self.layout.pitch / 2.0, top, bottom);
                     continue;
                 }
             };
             let width = span_width(kind);
-            let least =
-                if kind == SpanKind::Highlight { (top + HIGHLIGHT_HEIGHT_MIN).min(self.front + 8.0) } else { top };
-            let bottom = bottom.max(least);
             out.rect(Rect::new(x - width / 2.0, top, width, bottom - top), 4.0, style);
         }
     }
@@ -233,7 +240,7 @@ impl Painter<'_> {
 
 const fn span_width(kind: SpanKind) -> f64 {
     match kind {
-        SpanKind::Highlight => 34.0,
+        SpanKind::Highlight => 4.0,
         SpanKind::Paused | SpanKind::Down => 24.0,
         SpanKind::Band(_) => 12.0,
         SpanKind::Request => 8.0,

@@ -20,6 +20,8 @@ const PITCH: f64 = 105.0;
 const PITCH_MIN: f64 = 84.0;
 const PITCH_MAX: f64 = 260.0;
 const MARGIN: f64 = 8.0;
+/// The least space between a text and the edge of the diagram.
+const EDGE: f64 = 5.0;
 /// The space for the icons above the names.
 pub const ICON_HEIGHT: f64 = 34.0;
 pub const FOOT_HEIGHT: f64 = 18.0;
@@ -143,7 +145,7 @@ impl Layout {
 
     /// Moves a block below `top`, centered on `x` as far as the edges allow.
     fn centered(&self, block: Block, x: f64, top: f64) -> Block {
-        let x = (x - block.rect.width / 2.0).min(self.size.width - 2.0 - block.rect.width).max(2.0);
+        let x = (x - block.rect.width / 2.0).min(self.size.width - EDGE - block.rect.width).max(EDGE);
         Block { rect: block.rect.moved(Point::new(x, top)), ..block }
     }
 
@@ -277,7 +279,7 @@ impl Layout {
 
             let is_free = |rect: &Rect| {
                 let mut others = self.places.iter().enumerate().filter(|&(other, _)| other != index);
-                (2.0..=self.size.width - 2.0 - rect.width).contains(&rect.x)
+                (EDGE..=self.size.width - EDGE - rect.width).contains(&rect.x)
                     && lifeline.is_none_or(|it| (self.x(it) - rect.center().x).abs() <= rect.width / 2.0 - OVERHANG_MIN)
                     && !is_crossed(rect)
                     && others.all(|(_, other)| !other.block.rect.intersects(&rect.grown(1.0)))

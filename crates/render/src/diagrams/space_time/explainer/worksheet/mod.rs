@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use view::Condition;
 use view::geometry::{Point, Size};
-use view::lens::space_time::{Message, SpaceTime};
+use view::lens::space_time::{Message, ProcessChange, SpaceTime};
 use view::shapes::{Anchor, along};
 
 use super::overlay::{Places, annotated};
@@ -79,6 +79,7 @@ pub(super) fn draw(
             cards.push(card);
         }
     }
+    painter.draw_downtimes(&grid, &boxes);
     if reveal.shows(Part::Messages) {
         for message in &plot.diagram.messages {
             painter.draw_message(message, complete, &grid, &boxes);
@@ -111,6 +112,11 @@ pub(super) fn draw(
         pinned: pinned.figures,
         next_message: [latest.x; 2],
     }
+}
+
+/// The end of the line through a point.
+fn line_end(Point { x, y }: Point, grid: &Grid) -> Point {
+    if grid.is_upright { Point::new(x, grid.size.height - MARGIN) } else { Point::new(grid.size.width - MARGIN, y) }
 }
 
 /// The middle of the side of a card that faces another line. An arrow from there passes the card's neighbors.
@@ -191,11 +197,7 @@ impl Painter<'_> {
         let header = &self.headers[process as usize];
         let badge = grid.badges[&process];
         let Point { x, y } = badge.center();
-        let end = if grid.is_upright {
-            Point::new(x, grid.size.height - MARGIN)
-        } else {
-            Point::new(grid.size.width - MARGIN, y)
-        };
+        let end = line_end(badge.center(), grid);
         self.out.scope(&header.name).line(&[Point::new(x, y), end], stroke(Color::Hue(process), 3.0));
         self.draw_badge(process, badge);
 
@@ -215,6 +217,22 @@ impl Painter<'_> {
             self.out.scope(&header.name).text(Point::new(x, y + offset), line, *font, Anchor::Middle, Color::Ink);
         }
         Lane { process, id: header.id.clone(), badge }
+    }
+
+    /// Makes each line dotted from a crash to its next card.
+    fn draw_downtimes(&mut self, grid: &Grid, boxes: &BTreeMap<u32, Rect>) {
+        for (&index, card) in boxes {
+            let event = self.plot.event(index);
+            if event.process_change != ProcessChange::Down {
+                continue;
+            }
+
+            let next = boxes.range(index + 1..).find(|&(&later, _)| self.plot.event(later).process == event.process);
+            let ends = [card.center(), next.map_or(line_end(card.center(), grid), |(_, next)| next.center())];
+            let out = &mut self.out.scope(("downtime", event.step));
+            out.line(&ends, stroke(Color::Ground, 5.0));
+            out.line(&ends, stroke(Color::Fault, 1.8).dotted());
+        }
     }
 
     /// Draws a message as far as it has come. `boxes` has the cards of the events so far.
