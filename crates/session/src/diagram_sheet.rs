@@ -212,7 +212,9 @@ fn draw(
         }
     }
     let mut sheet = Sheet::new(&plot, &viewport, &highlight, &headers, panel.zip(content.as_ref()));
-    let first_bubble = (0..).zip(&diagram.events).find(|&(index, _)| plot.index.is_authored(&diagram, index));
-    sheet.omits_story = first_bubble.is_some_and(|(_, event)| scale.moment(event.time_us as f64) < from);
+    let mut events = (0..).zip(&diagram.events);
+    let first_told =
+        events.find(|&(index, event)| event.annotation.is_some() || plot.index.is_authored(&diagram, index));
+    sheet.omits_story = first_told.is_some_and(|(_, event)| scale.moment(event.time_us as f64) < from);
     sheet
 }

@@ -54,7 +54,7 @@ pub fn trim_still(annotations: &Annotations, stage: &mut Stage) {
     }
     if !fault_headlines.is_empty() && scene.architecture.is_some() {
         // An architecture is narrow, and would shorten a third headline.
-        scene.headlines.truncate(1);
+        scene.headlines.truncate(2_usize.saturating_sub(fault_headlines.len()));
     }
     scene.headlines.splice(0..0, fault_headlines);
     scene.shelves.retain(|shelf| !still.blank_shelves.contains(&shelf.kind));

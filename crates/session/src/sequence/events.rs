@@ -354,6 +354,15 @@ impl Lister<'_> {
             // Without a line, only the remark shows which links are cut.
             _ if has_heading && !self.cuts_more_links() => {}
             Command::Link { change, .. } => self.add_link_change(change),
+            // Its sides would hide that other nodes are already cut off.
+            Command::Partition(groups)
+                if let [node, rest] = &groups[..]
+                    && let [node] = node[..]
+                    && rest.len() + 1 == session.core().net().node_ids().count() =>
+            {
+                let name = session.vocabulary().shown.of(node).to_owned();
+                self.push(Content::Remark(session.renames().text(&format!("{name} is cut off")), Tone::Plain));
+            }
             // A request may need a setting, such as the server that its client asks.
             Command::Set { .. } if self.is_request_next() => {}
             _ => {

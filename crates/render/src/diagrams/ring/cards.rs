@@ -108,10 +108,26 @@ fn load_rows(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, loa
     );
 }
 
+/// The servers' names in the first form that fits a column and tells them apart: whole, their last words, or their first letters.
+fn column_names(model: &Model<'_>, loads: &[Load], room: f64) -> Option<Vec<String>> {
+    let forms: [fn(&str) -> String; 3] = [
+        |name| name.to_owned(),
+        |name| name.rsplit([' ', '-']).next().unwrap_or_default().to_owned(),
+        |name| name.chars().take(3).collect(),
+    ];
+    forms.into_iter().find_map(|form| {
+        let names: Vec<String> = loads.iter().map(|load| form(model.name(load.server))).collect();
+        let is_clear =
+            |(index, name): (usize, &String)| Font::SMALL.width(name) <= room && !names[..index].contains(name);
+        names.iter().enumerate().all(is_clear).then_some(names)
+    })
+}
+
 fn load_columns(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, loads: &[Load], most: f64, room: Rect) {
     let pitch = room.width / loads.len() as f64;
-    let texts = |load: &Load| [model.name(load.server).to_owned(), grouped(load.keys)];
-    let is_labeled = loads.iter().flat_map(texts).all(|text| Font::SMALL_BOLD.width(&text) + 1.0 <= pitch);
+    let counts_fit = loads.iter().all(|load| Font::SMALL_BOLD.width(&grouped(load.keys)) + 1.0 <= pitch);
+    let names = column_names(model, loads, pitch - 1.0).filter(|_| counts_fit);
+    let is_labeled = names.is_some();
     let floor = room.bottom() - LINE_HEIGHT;
     let unit = (floor - room.y - if is_labeled { LINE_HEIGHT } else { 2.0 }) / most;
 
@@ -124,9 +140,9 @@ fn load_columns(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, 
         let fair_y = floor - unit * load.fair;
         let ends = [Point::new(x - pitch / 2.0, fair_y), Point::new(x + pitch / 2.0, fair_y)];
         fair_marks.line(&ends, stroke(Color::Ink, 1.0).dashed_if(true));
-        if is_labeled {
-            let [name, keys] = texts(load);
-            out.text(Point::new(x, floor + 8.0), &name, Font::SMALL, Anchor::Middle, name_color(model, load));
+        if let Some(names) = &names {
+            let keys = grouped(load.keys);
+            out.text(Point::new(x, floor + 8.0), &names[column], Font::SMALL, Anchor::Middle, name_color(model, load));
             out.text(Point::new(x, bar.y.min(fair_y) - 7.0), &keys, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
         }
     }
