@@ -5,7 +5,8 @@
 //! concludes from that move. Only the caption is announced to screen readers.
 //!
 //! - The scene's callouts describe a run that has neither a move to answer nor hints: a figure, or the demonstration of a bug.
-//! - A move that gives no command gets a [`remark`], which comes before all but a violation until it has been read.
+//! - A move that gives no command gets a [`remark`], which comes before all but a violation until it has been read. In free
+//!   play, that of an undo stays until the next move.
 //! - An edit of a system is the latest move, although it replays older ones. Once its answer is read, callouts follow it up.
 //! - A stroke that cuts nothing and a setting that restarts the run have no twin, so the caption only reports them.
 //! - A reader who does only part of what a guide's button does gets the answer to that move, and not the guide's conclusion.

@@ -30,7 +30,7 @@ pub(crate) fn rewound(time_us: u64) -> Caption {
 pub(crate) fn restarted(text: String, run: &Run) -> Caption {
     let repeats_faults =
         run.commands.iter().any(|stamped| !matches!(stamped.command, Command::Set { .. } | Command::Manual(_)));
-    let title = if repeats_faults { "The run started over, with the same faults." } else { STARTED_OVER };
+    let title = if repeats_faults { "The run started over, and will repeat your faults." } else { STARTED_OVER };
     remark(title, text)
 }
 
@@ -58,8 +58,10 @@ pub(crate) fn fixed_in_site() -> Caption {
     remark("That one stays in its site.", "Each site has its own client. Drag a server instead.".to_owned())
 }
 
-pub(crate) fn restarted_by_board() -> Caption {
-    remark(STARTED_OVER, "Your change applies from the start.".to_owned())
+/// `button` is the text of the button that was pressed, unless the move was another gesture.
+pub(crate) fn restarted_by_board(button: Option<&str>) -> Caption {
+    let text = button.map_or("Your change applies from the start.".to_owned(), |it| format!("You pressed “{it}”."));
+    remark(STARTED_OVER, text)
 }
 
 pub(crate) fn restarted_by_hand(prompt: &str) -> Caption {
@@ -81,6 +83,10 @@ pub(crate) fn undone(undone: &Undone) -> Caption {
 /// The answer to the undo of a move that had restarted the run. `sentence` names that move.
 pub(crate) fn undone_restart(sentence: &str) -> Caption {
     remark(UNDONE, format!("It was: {sentence} The earlier run is back."))
+}
+
+pub(super) fn is_about_undo(remark: &Caption) -> bool {
+    remark.title == UNDONE
 }
 
 fn remark(title: &str, text: String) -> Caption {

@@ -10,6 +10,7 @@ use view::lens::ring::Ring;
 use view::scene::{Callout, FindingKey, Target};
 use view::{Condition, Stage};
 
+use super::remark::is_about_undo;
 use super::{Answers, Caption, CaptionMode, CaptionSource, GuideStep, SystemEdit, selection};
 use crate::display::Selection;
 
@@ -22,6 +23,8 @@ const READING_MS_MAX: f64 = 7_000.0;
 const MOVE_READING_MS: f64 = 800.0;
 /// The time for which a key moment stands still.
 const HOLD_MS: f64 = 1_200.0;
+/// The seconds on screen after which a violation's reason gets its time.
+const VIOLATION_SECONDS: u64 = 3;
 /// The most that playback slows so that an answer stays true until it has been read, as a factor on the lab's speed.
 const READING_FACTOR_MIN: f64 = 0.15;
 
@@ -171,7 +174,9 @@ impl CaptionSelector {
         if let Some((_, unread_ms)) = &mut self.remark {
             *unread_ms -= elapsed_ms;
         }
-        self.remark.take_if(|(_, unread_ms)| *unread_ms <= 0.0);
+        // After an undo, the answer to an older move would seem to be about that undo.
+        let hides_older_move = self.step.is_free_play && self.answers.latest().is_some();
+        self.remark.take_if(|(remark, unread_ms)| *unread_ms <= 0.0 && !(hides_older_move && is_about_undo(remark)));
     }
 
     /// Makes the next update show a remark, if this caption answers moves.
@@ -359,7 +364,7 @@ impl CaptionSelector {
             let mut caption = of_violation(violation, session, stage);
             if let Some(text) = self.violation_text.as_ref().filter(|_| caption.source == CaptionSource::Violation) {
                 caption.text.clone_from(text);
-            } else if let Some((remark, _)) = &self.remark {
+            } else if let Some((remark, 0.0..)) = &self.remark {
                 // A move that has replayed the run may have led straight to the violation.
                 caption.text = format!("{} {}", remark.title, caption.text);
             }
@@ -504,5 +509,8 @@ fn of_violation(violation: &Violation, session: &Session, stage: &Stage) -> Capt
     };
     let blamed = session.blamed(violation);
     let subject = stage.nodes.iter().position(|node| blamed.contains(&node.id)).map(Target::Node);
-    Caption { source, title, text: violation.reason.clone(), subject, ..Caption::default() }
+    // The reason is in the present tense, and the run may have moved on.
+    let is_old = session.time_us() > violation.time_us + VIOLATION_SECONDS * session.second_us();
+    let time = if is_old { format!("At {}: ", view::duration(violation.time_us)) } else { String::new() };
+    Caption { source, title, text: time + &violation.reason, subject, ..Caption::default() }
 }

@@ -141,8 +141,9 @@ impl Player {
                 }
             }
             (BoardEffect::Restart(run), _) => {
+                let button = self.first.session.board_button_text(id);
                 self.restart_as_move(&run, true, "You changed how the run starts.".to_owned())?;
-                self.remark(remark::restarted_by_board());
+                self.remark(remark::restarted_by_board(button.as_deref()));
             }
         }
         // The effect of a command usually takes a few steps to show.

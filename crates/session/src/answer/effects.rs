@@ -202,8 +202,13 @@ impl Analysis<'_> {
                 real.harm.damage != before.harm.damage
                     && soon.iter().all(|sample| sample.twin.harm.damage == before.harm.damage)
             }
-            // Trouble that the twin has too may only have changed its kind, or be on the mend.
-            TROUBLE if last.twin.has_finding(TROUBLE, None) && !last.has_fewer_successes() => false,
+            // Trouble that the twin has too, or that is older than the move, may only have changed its kind, or be on the mend.
+            TROUBLE
+                if [&last.twin, before].iter().any(|it| it.has_finding(TROUBLE, None))
+                    && !last.has_fewer_successes() =>
+            {
+                false
+            }
             TROUBLE => is_new() || is_clearly_more(self.new_failures(real), self.new_failures(&last.twin)),
             // Any command ends the status's report of an old failure.
             SERVING if last.real.totals == last.twin.totals => false,

@@ -12,6 +12,8 @@ use super::move_words::changed_side;
 use crate::Session;
 use crate::operation::sets_failure_mode;
 
+const PAUSE_TEXT: &str = "A pause stops all work on this machine, and loses none of it.";
+
 /// What a move has done to a part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Impact {
@@ -72,6 +74,11 @@ impl PartFinder<'_> {
     #[warn(clippy::wildcard_enum_match_arm)]
     fn of_command(&self, command: &Command<Value>, latest: &LatestMove) -> Option<AffectedPart> {
         match *command {
+            // The purpose of a lab's only process says what a crash does to it.
+            Command::Pause(node) | Command::Resume(node) if self.session.machine_count() == 1 => {
+                let impact = if *command == Command::Pause(node) { Impact::Lost } else { Impact::Repaired };
+                Some(AffectedPart { text: PAUSE_TEXT, ..self.node(node, impact)? })
+            }
             Command::Crash(node) | Command::Pause(node) | Command::RemoveNode(node) => self.node(node, Impact::Lost),
             Command::Restart(node) | Command::Resume(node) => self.node(node, Impact::Repaired),
             Command::AddNode(node) | Command::Move { node, .. } => self.node(node, Impact::Changed),

@@ -12,13 +12,13 @@ pub(super) const WORKLOAD: Action =
 pub(super) const PURPOSES: &[Purpose] = &[
     role(
         "Alice",
-        "A post must reach every member. Under total order, Alice also numbers all posts.",
+        "A post must reach every member that is up. Under total order, Alice numbers all posts.",
         "Alice misses new posts, and total order has no sequencer.",
     )
     .shown_by(action("Let Bob ask", || vec![cmd::request("n2", Op::Broadcast("Ready?".into()))])),
     role(
         "member",
-        "A post must reach every member, so its sender resends it until all have acknowledged it.",
+        "A post must reach every member that is up, so its sender resends it until it has.",
         "That member misses new posts until it is back.",
     ),
     link(

@@ -240,3 +240,11 @@ fn a_rewind_past_a_move_says_that_play_repeats_it() {
     page.play().wait(20_000);
     assert!(page.caption().sentences().contains("You crashed"), "{:?}", page.caption());
 }
+
+#[test]
+fn an_undo_is_not_followed_by_the_answer_to_an_older_move() {
+    let mut page = open("raft-election");
+    page.send(crash("n1")).wait(4_000).send(crash("n2")).wait(4_000).send(Event::Undo).play();
+    assert_keeps_naming(&mut page, "Your last move is undone.", 15);
+    assert!(page.send(crash("n4")).caption().title.starts_with("You crashed"));
+}

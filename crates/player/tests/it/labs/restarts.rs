@@ -36,7 +36,7 @@ fn faults_are_said_to_be_repeated_only_if_they_are() {
     for (key, value, is_repeated) in [("keys", 2, true), ("n", 7, false)] {
         let mut page = Page::of_lab(entry("quorum"));
         set(page.wait(1_000).send(crash("n1")), key, value);
-        assert_eq!(page.caption().title.ends_with("with the same faults."), is_repeated, "{:?}", page.caption());
+        assert_eq!(page.caption().title.ends_with("will repeat your faults."), is_repeated, "{:?}", page.caption());
         assert_eq!(page.commands().iter().any(|command| command["do"] == "crash"), is_repeated);
     }
 }

@@ -373,3 +373,15 @@ fn a_change_behind_a_stalled_handoff_says_so() {
     assert!(text.ends_with("The handoff is waiting for Lima."), "{text}");
     assert_eq!(page.caption().next_step.as_ref().unwrap().label, "Force it out");
 }
+
+#[test]
+fn a_new_node_is_not_blamed_for_an_older_isolation() {
+    let mut page = open("chord");
+    let others: Vec<String> = (1..=9).map(|number| format!("n{number}")).collect();
+    page.send(Event::ExecuteJson(json!({"do": "partition", "groups": [["n10"], others]}))).wait(30_000);
+    page.send(Event::ExecuteJson(json!({"do": "add-node", "node": "n11"})));
+    page.watch(30_000.0, |page| {
+        assert!(!page.caption().title.contains("taken for dead"), "{:?}", page.caption());
+        false
+    });
+}

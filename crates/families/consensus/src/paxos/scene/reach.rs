@@ -44,6 +44,11 @@ pub(super) fn obstacles(world: &World<Node>, proposer: NodeId) -> Vec<Cause> {
     acceptors(world).filter_map(|acceptor| answer_us(world, proposer, acceptor).err()).collect()
 }
 
+/// Whether a proposer has no link to any acceptor, in either direction.
+pub(super) fn is_cut_off(world: &World<Node>, proposer: NodeId) -> bool {
+    acceptors(world).all(|acceptor| !world.link_up(proposer, acceptor) && !world.link_up(acceptor, proposer))
+}
+
 /// Whether every quorum of a proposer includes a link that loses messages.
 pub(super) fn needs_lossy_link(world: &World<Node>, proposer: NodeId) -> bool {
     let is_reliable = |&acceptor: &NodeId| {

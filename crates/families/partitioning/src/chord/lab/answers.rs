@@ -282,8 +282,12 @@ fn paused_members(ring: &RingState<'_>, names: &Names) -> Vec<Finding> {
     ring.members.iter().filter_map(of_member).collect()
 }
 
-/// The members that their predecessors cannot reach, and have dropped.
+/// The members that their predecessors cannot reach, and have dropped. Separate rings have a finding of their own.
 fn skipped_members(ring: &RingState<'_>, names: &Names) -> Option<Finding> {
+    if ring.context.oracle.rings.len() > 1 {
+        return None;
+    }
+
     let skipped = ring.members.iter().filter_map(|&id| Some((id, ring.reason_for_skipping(id)?)));
     let skipped: Vec<(Id, Cause)> = skipped.collect();
     let &(id, fault) = skipped.first()?;

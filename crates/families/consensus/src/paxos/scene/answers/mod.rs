@@ -133,6 +133,7 @@ impl<'a> Situation<'a> {
             [Cause::Paused(node) | Cause::Down(node) | Cause::Removed(node)] if node == proposer => {
                 format!("{faults}.")
             }
+            _ if reach::is_cut_off(self.world, proposer) => format!("{name} is cut off from every acceptor."),
             _ if causes.iter().all(|cause| matches!(cause, Cause::SlowLink(..))) => {
                 format!(
                     "A phase of {name} times out after {}, before a majority answers.",
