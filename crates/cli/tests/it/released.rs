@@ -97,7 +97,7 @@ pub fn id(item: &Value) -> &str {
 #[test]
 fn the_link_of_each_variant_opens_and_replays() {
     let links = links();
-    assert!(links.len() >= 529);
+    assert!(links.len() >= 849);
     for [lab, variant, link] in links {
         let run =
             session::link::decode(catalog::catalog(), &link).unwrap_or_else(|error| panic!("{lab} {variant}: {error}"));
