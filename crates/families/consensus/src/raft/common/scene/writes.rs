@@ -111,13 +111,13 @@ pub(super) fn writes(server: &Server) -> impl DoubleEndedIterator<Item = (&Entry
     server.log.entries().iter().filter_map(|entry| Some((entry, request(entry)?.1)))
 }
 
-/// Returns "x=7" for a cell of a log. If that would be too long, it returns the start of the value, or else "write".
+/// Returns "x=7" for a cell of a log. If that would be too long, it returns only the value, or else "write".
 pub(super) fn cell_text(op: &KvOp, names: &Names) -> String {
     let text = short_op(op, names);
     match op {
         _ if text.chars().count() <= SHORT_CHARS => text,
         KvOp::Put { value, .. } if is_authors(op, names) => names.datum(value),
-        KvOp::Put { value, .. } if op.key().len() == 1 => clipped(&value.to_string(), SHORT_CHARS),
+        KvOp::Put { value, .. } if op.key().len() == 1 && value.to_string().len() <= SHORT_CHARS => value.to_string(),
         _ => "write".into(),
     }
 }
