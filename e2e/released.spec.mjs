@@ -156,11 +156,13 @@ test("the package netsplit keeps drawing animations, and the names of fences' pi
   expect(observed).toMatchObject(await snapshot("package", "animations", () => observed));
 });
 
-test("an animated figure of format 1 plays, and goes live", async ({ page, host, baseURL }) => {
-  const file = "inputs/figure-format-1.netsplit.svg";
-  const observed = await observePicture(page, host, baseURL, file);
-  expect(observed).toMatchObject(await released("files", file, () => observed));
-});
+for (const format of [1, 2]) {
+  test(`an animated figure of format ${format} plays, and goes live`, async ({ page, host, baseURL }) => {
+    const file = `inputs/figure-format-${format}.netsplit.svg`;
+    const observed = await observePicture(page, host, baseURL, file);
+    expect(observed).toMatchObject(await released("files", file, () => observed));
+  });
+}
 
 for (const [file, partCount] of [["talk-format-1.toml", 5], ["talk-with-scenario.toml", 3]]) {
   test(`${file} opens each of its parts`, async ({ page }) => {

@@ -63,7 +63,7 @@ const TOUR_DRAFTS = {
 };
 
 /** `write` uses the page. `read` starts with only that storage, and returns what the page has made of it. */
-export const SCENARIOS = {
+const FIRST_SCENARIOS = {
   "a first visit that has seen the signs": {
     async write(page) {
       await visit(page, "?lab=raft-election");
@@ -288,3 +288,27 @@ export const restoreStorage = (page, dump, baseURL) =>
     }
     history.replaceState(dump.historyState, "");
   }, JSON.parse(JSON.stringify(dump).replaceAll(BASE, baseURL)));
+
+/** A tab saves its run when the page is left, and reads it back only after a reload. The draft of a system depends on that run. */
+const SYSTEM_DRAFTS_AFTER_RELOAD = {
+  async write(page) {
+    await FIRST_SCENARIOS["drafts of systems"].write(page);
+    await page.reload();
+  },
+  async read(page, address) {
+    await open(page, address);
+    await page.reload();
+    await openTab(page, "Edit");
+    await expect(systemField(page)).toContainText("Broken draft");
+    return { broken: await systemField(page).locator(".cm-line").allTextContents(), valid: await page.evaluate(() => window.netsplit.run().system) };
+  },
+};
+
+// 0.7.0 stores these in another form.
+const CHANGED = ["a tab's run, its branches and the run before it", "drafts of tours", "drafts of scenarios", "drafts of scripts"];
+
+export const SCENARIOS = {
+  ...FIRST_SCENARIOS,
+  ...Object.fromEntries(CHANGED.map((name) => [`${name}, in 0.7.0`, FIRST_SCENARIOS[name]])),
+  "drafts of systems, in 0.7.0": SYSTEM_DRAFTS_AFTER_RELOAD,
+};
