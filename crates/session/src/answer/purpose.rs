@@ -41,8 +41,9 @@ pub(super) struct AffectedPart {
 
 impl AffectedPart {
     /// The purpose's consequence, if it describes this move.
-    pub const fn consequence(&self) -> Option<&'static str> {
-        if matches!(self.impact, Impact::Lost | Impact::Set) { Some(self.purpose.consequence) } else { None }
+    pub fn consequence(&self) -> Option<&'static str> {
+        let applies = matches!(self.impact, Impact::Lost | Impact::Set) && self.text != PAUSE_TEXT;
+        applies.then_some(self.purpose.consequence)
     }
 }
 

@@ -12,7 +12,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
     role(
         "replica",
         "Each replica accepts edits on its own, and merges the others’ whenever they arrive.",
-        "The others can keep editing, and that copy catches up later.",
+        "No replica waits for it, and it catches up later.",
     ),
     link(
         ["replica", "replica"],

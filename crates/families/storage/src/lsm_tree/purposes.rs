@@ -21,7 +21,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
     .by_value(&[
         (
             Is(Strategy::Leveled as u64),
-            "Each level is merged into one run, so reads check fewer files, at the cost of rewrites.",
+            "Compactions now leave one run per level, so reads check fewer files, for more rewrites.",
         ),
         (
             Is(Strategy::Tiered as u64),
