@@ -2,6 +2,7 @@
 
 use lab::prelude::*;
 
+use super::instance_name;
 use crate::service_mesh::lab::PACE;
 use crate::service_mesh::oracle::latest_route;
 use crate::service_mesh::{CONTROL_PLANE, Call, INSTANCES, Node, Reply, Request, Route};
@@ -82,5 +83,5 @@ pub(super) fn calls(trail: &Trail, world: &World<Node>, names: &Names) -> BoardP
 /// The last word of an instance's name: "3" for "Instance 3".
 fn short_name(instance: NodeId, names: &Names) -> String {
     const CHARS_MAX: usize = 9;
-    clipped(names.of(instance).rsplit(' ').next().unwrap_or_default(), CHARS_MAX)
+    clipped(instance_name(instance, names).rsplit(' ').next().unwrap_or_default(), CHARS_MAX)
 }

@@ -136,7 +136,7 @@ fn a_text_is_drawn_as_far_as_its_job_has_come() {
 #[test]
 fn a_combiner_leaves_one_pair_per_word_and_split() {
     let session = counting("no no no no no no").set("combiner=on").session_at_ms(3_000);
-    assert_eq!(columns(&session)[1..], ["no, 3 | no, 3", "2. Shuffle", "no", "no: 6 | 3. Reduce"]);
+    assert_eq!(columns(&session)[1..], ["no, 3 | no, 3", "", "no | 2. Shuffle", "no: 6 | 3. Reduce"]);
     assert_eq!(callout_title(&session), "The combiner cut 6 pairs to 2.");
     let without_repeats = watched("input=text combiner=on").session_at_ms(3_000);
     assert_eq!(callout_id(&without_repeats), "nothing-combined");
