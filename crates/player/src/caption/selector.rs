@@ -62,7 +62,9 @@ pub(crate) struct CaptionSelector {
     is_step_waiting: bool,
     /// The node that the step is about, if it was in charge when the step began.
     step_leader: Option<usize>,
-    /// The same for the step that the caption shows, which may be an earlier one.
+    /// The latest step that had such a node, and that node.
+    last_leading: Option<(u64, usize)>,
+    /// The leader of the step that the caption shows, which may be an earlier one.
     shown_leader: Option<usize>,
     question: Option<Question>,
     /// A [remark](super::remark), with the reading time that it has left.
@@ -299,7 +301,12 @@ impl CaptionSelector {
         if step.shown_step != self.step.shown_step {
             self.has_held = false;
             let subject = Caption::of_guide(&step.goal.title, "", moment.stage).node();
-            self.step_leader = subject.filter(|&node| moment.stage.nodes[node].in_charge);
+            // An undo may bring a step back after its leader has been replaced.
+            let was_leader = |node: usize| self.last_leading == Some((step.shown_step, node));
+            self.step_leader = subject.filter(|&node| moment.stage.nodes[node].in_charge || was_leader(node));
+            if let Some(node) = self.step_leader {
+                self.last_leading = Some((step.shown_step, node));
+            }
         }
         self.step = step;
     }

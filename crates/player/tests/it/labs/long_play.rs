@@ -145,8 +145,17 @@ fn every_lab_is_still_true_after_ten_moves() {
 
 #[test]
 fn readers_who_once_broke_a_rule_no_longer_do() {
-    let readers =
-        [("own-system", 28), ("failover", 27), ("failover", 98), ("cap", 43), ("classic-election", 73), ("paxos", 78)];
+    let readers = [
+        ("own-system", 28),
+        ("failover", 27),
+        ("failover", 98),
+        ("cap", 43),
+        ("classic-election", 73),
+        ("paxos", 78),
+        ("paxos", 152),
+        ("rpc", 191),
+        ("work-queue", 196),
+    ];
     for (lab, seed) in readers {
         assert_eq!(play(entry(lab), seed), [], "{lab}, seed {seed}");
     }

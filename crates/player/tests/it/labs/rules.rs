@@ -99,7 +99,7 @@ pub fn broken_evidence_rules(session: &Session, latest: &LatestMove, evidence: E
     let real = facts_at(&run_of(session, latest, |_| true), evidence.seen_us);
     let is_move = |index| latest.commands.contains(&index) || latest.later_commands.contains(&index);
     let twin_run = run_of(session, latest, |index| !is_move(index));
-    let before = facts_at(&twin_run, latest.time_us.saturating_sub(1));
+    let before = facts_before(&twin_run, latest);
     let twin = facts_at(&twin_run, evidence.seen_us);
 
     let has_it = |other: &Facts| other.finding(key).is_some() && !is_more_harmed(&real, other);
@@ -139,6 +139,16 @@ fn run_of(session: &Session, latest: &LatestMove, keeps: impl Fn(usize) -> bool)
     run.commands =
         (0..latest.older_end).filter(|&index| keeps(index)).map(|index| run.commands[index].clone()).collect();
     run
+}
+
+/// The facts after the last step before a move. That step may have the move's own time.
+fn facts_before(run: &Run, latest: &LatestMove) -> Facts {
+    let mut session = run.open().unwrap().with_display_names();
+    session.seek(latest.time_us.saturating_sub(1));
+    if session.step_count() + 1 < latest.step {
+        session.seek_step(latest.step - 1);
+    }
+    session.facts()
 }
 
 fn facts_at(run: &Run, time_us: u64) -> Facts {
