@@ -2,10 +2,9 @@
 
 use lab::prelude::*;
 
-use super::instance_name;
 use crate::service_mesh::lab::PACE;
 use crate::service_mesh::oracle::latest_route;
-use crate::service_mesh::{CONTROL_PLANE, Call, INSTANCES, Node, Reply, Request, Route};
+use crate::service_mesh::{CONTROL_PLANE, Call, Node, Reply, Request, Route};
 
 pub(super) const DRAIN: u32 = 1;
 pub(super) const EVEN: u32 = 2;
@@ -42,9 +41,8 @@ impl Trail {
     }
 
     /// Returns a cell per call. All but the last have failed, or there would have been no retry.
-    fn cells(&self, names: &Names) -> Vec<Cell> {
-        let cell = |&instance: &NodeId| Cell::new(short_name(instance, names), None).state(CellState::Lost);
-        let mut cells: Vec<Cell> = self.calls.iter().map(cell).collect();
+    fn cells(&self) -> Vec<Cell> {
+        let mut cells: Vec<Cell> = self.calls.iter().map(|&instance| cell(instance, CellState::Lost)).collect();
         if let Some(last) = cells.last_mut() {
             last.state = match self.end {
                 None => CellState::Pending,
@@ -65,9 +63,8 @@ pub(super) fn calls(trail: &Trail, world: &World<Node>, names: &Names) -> BoardP
         Some(request) if request.number < 10_000 => format!("Calls for request {}", request.number),
         _ => "Calls for a request".into(),
     };
-    let rows = vec![Strip { label: "Instance".into(), cells: trail.cells(names), note, ..Strip::default() }];
-    let chars = INSTANCES.into_iter().map(|it| short_name(it, names).chars().count()).max().unwrap_or(1);
-    let strips = Strips { columns: 9, chars, label_chars: 8, note_chars: 4, rows, ..Strips::default() };
+    let rows = vec![Strip { label: "Instance".into(), cells: trail.cells(), note, ..Strip::default() }];
+    let strips = Strips { columns: 9, chars: 1, label_chars: 8, note_chars: 4, rows, ..Strips::default() };
     let part = BoardPart::new(title, Content::Strips(strips));
     if !world.config().mesh {
         return part;
@@ -80,8 +77,6 @@ pub(super) fn calls(trail: &Trail, world: &World<Node>, names: &Names) -> BoardP
     part.button(drain).button(Button::new("Restore", even))
 }
 
-/// The last word of an instance's name: "3" for "Instance 3".
-fn short_name(instance: NodeId, names: &Names) -> String {
-    const CHARS_MAX: usize = 9;
-    clipped(instance_name(instance, names).rsplit(' ').next().unwrap_or_default(), CHARS_MAX)
+fn cell(instance: NodeId, state: CellState) -> Cell {
+    Cell::new((instance.0 + 1).to_string(), None).state(state)
 }
