@@ -62,6 +62,8 @@ pub struct ScenarioInfo {
     pub events: Pairs,
     /// The notes that hand work to another node. They count at the node that their step sends to.
     pub handovers: &'static str,
+    /// The notes that end a phase whose successor may be over within the same step. The still of a wait for one shows its moment.
+    pub phase_ends: &'static str,
     /// Words for a node's states, each with the [tags](States) or roles that they mean. The first word reads well after "is".
     pub states: Pairs,
     /// The lab's own synonyms of `has`, in a claim about a node's [`Values`].
@@ -101,6 +103,7 @@ impl ScenarioInfo {
         nouns: "",
         events: &[],
         handovers: "",
+        phase_ends: "",
         states: &[],
         holding_verbs: "",
         claims: &[],

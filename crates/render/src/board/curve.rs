@@ -34,12 +34,15 @@ impl<'a> CurvePicture<'a> {
     }
 
     /// Places the current point's label where it hides the least of the series: below or above the point, or to its left.
-    fn plate(&self, Point { x, y }: Point, label: &str) -> Rect {
+    /// A point at the top can also have it above the plot, to the right of `legend_end`.
+    fn plate(&self, Point { x, y }: Point, label: &str, legend_end: f64) -> Rect {
         let dy = if y > self.plot.bottom() - 30.0 { -18.0 } else { 18.0 };
         let width = Font::SMALL_BOLD.width(label) + 8.0;
         let left = x - width / 2.0 - 12.0;
         let centers = [(x + width / 3.0, y + dy), (left, y - 6.0), (x + width / 2.0 + 6.0, y + dy), (x, y + 2.0 * dy)];
         let plates = centers.map(|(x, y)| Rect::around(Point::new(x, y), width, 16.0).within(&self.plot.grown(-1.0)));
+        let above_plot = Rect::around(Point::new(x, self.body.y + 8.0), width, 16.0).within(&self.body);
+        let fits_above_plot = y < self.plot.y + 12.0 && above_plot.x >= legend_end;
 
         // A hidden measurement is worse than a gap in a line.
         let hidden = |plate: &Rect| {
@@ -54,7 +57,8 @@ impl<'a> CurvePicture<'a> {
             }
             count
         };
-        let clear = plates.into_iter().filter(|plate| !plate.grown(7.0).contains(Point::new(x, y)));
+        let candidates = plates.into_iter().chain(fits_above_plot.then_some(above_plot));
+        let clear = candidates.filter(|plate| !plate.grown(7.0).contains(Point::new(x, y)));
         clear.min_by_key(hidden).unwrap_or(plates[0])
     }
 
@@ -102,7 +106,7 @@ impl Picture for CurvePicture<'_> {
         if let Some((point, label)) = &self.curve.current {
             let center = self.point(*point);
             out.circle(center, 6.5, stroke(Color::Ink, 2.0));
-            let plate = self.plate(center, label);
+            let plate = self.plate(center, label, x);
             out.rect(plate, 3.0, fill(Color::Panel));
             out.text(plate.center(), label, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
         }
@@ -125,10 +129,20 @@ mod tests {
         let is_left = |curve: &Curve| {
             let picture = CurvePicture::new(curve, Rect::new(0.0, 0.0, SIZE.width, SIZE.height));
             let current = picture.point((70, 50));
-            picture.plate(current, "100 ms").right() < current.x
+            picture.plate(current, "100 ms", 0.0).right() < current.x
         };
         assert!(!is_left(&curve));
         curve.series.push(Series { points: vec![(70, 36)], measured: true, ..Series::default() });
         assert!(is_left(&curve));
+    }
+
+    #[test]
+    fn the_label_of_a_point_at_the_top_goes_above_a_line_in_its_way() {
+        let series = vec![Series { points: vec![(90, 0), (90, 100)], ..Series::default() }];
+        let curve = Curve { x_max: (100, String::new()), y_max: (100, String::new()), series, current: None };
+        let picture = CurvePicture::new(&curve, Rect::new(0.0, 0.0, SIZE.width, SIZE.height));
+        let plate = |legend_end| picture.plate(picture.point((100, 100)), "140 %: overload", legend_end);
+        assert!(plate(0.0).bottom() <= picture.plot.y);
+        assert!(plate(SIZE.width).y >= picture.plot.y);
     }
 }

@@ -18,8 +18,12 @@ const LANES_MAX: usize = 8;
 const AXIS_HEIGHT: f64 = 20.0;
 /// The thinnest lane that has text.
 const TEXT_HEIGHT: f64 = 13.0;
-/// A thinner span has a hairline and no stripes. A shorter one has a hairline too.
+/// A thinner span has a hairline and no stripes. A shorter one has a hairline too. Neither has dashes.
 const THIN_HEIGHT: f64 = 8.0;
+/// A shorter span is left out, because only its outline would show.
+const SPAN_WIDTH_MIN: f64 = 0.25;
+/// The shortest span that has room for stripes.
+const STRIPED_WIDTH_MIN: f64 = 3.0;
 
 pub fn size(lanes: &Lanes) -> SizeRange {
     let count = lanes.lanes.len().min(LANES_MAX) as f64;
@@ -60,7 +64,7 @@ impl<'a> LanesPicture<'a> {
     fn span(&self, out: &mut Drawing, row: usize, span: &Span, until: f64) {
         let out = &mut out.scope((row, span.from));
         let rect = self.bar(row, span.from as f64, until);
-        if rect.width <= 0.0 {
+        if rect.width < SPAN_WIDTH_MIN {
             return;
         }
 
@@ -71,10 +75,11 @@ impl<'a> LanesPicture<'a> {
             SpanState::Next => (Color::Panel, Color::Frame),
             SpanState::Failed | SpanState::Wasted => (Color::FaultGround, Color::Fault),
         };
-        let weight = if rect.height.min(rect.width) < THIN_HEIGHT { 0.4 } else { 1.0 };
-        out.rect(rect, 3.0, fill(ground).stroke(edge, weight).dashed_if(span.state == SpanState::Next));
+        let is_thin = rect.height.min(rect.width) < THIN_HEIGHT;
+        let weight = if is_thin { 0.4 } else { 1.0 };
+        out.rect(rect, 3.0, fill(ground).stroke(edge, weight).dashed_if(span.state == SpanState::Next && !is_thin));
         let is_hatched = matches!(span.state, SpanState::Blocked | SpanState::Idle | SpanState::Wasted);
-        if is_hatched && rect.height >= THIN_HEIGHT {
+        if is_hatched && rect.height >= THIN_HEIGHT && rect.width >= STRIPED_WIDTH_MIN {
             out.stripes(rect.grown(-1.0), if span.state == SpanState::Wasted { Color::Fault } else { Color::Cut });
         }
 

@@ -159,29 +159,24 @@ impl<'a> StripsPicture<'a> {
     }
 
     fn cursors(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>, row: &Strip, window: &Window) {
-        let mut flags: Vec<Rect> = Vec::new();
+        let flags = self.flags(row, window);
         // Flags are drawn above all bars.
         let mut above_bars = out.overlay();
         for (index, cursor) in row.cursors.iter().enumerate() {
             let out = &mut out.scope((&cursor.label, cursor.hue));
             let above_bars = &mut above_bars.scope(out.owner);
             let x = window.x(cursor.before);
-            let label = match window.start.saturating_sub(cursor.before) {
-                0 => cursor.label.clone(),
-                behind => format!("{}, {behind} back", cursor.label),
-            };
-            let y = if index % 2 == 1 { window.cells.y - FLAG_HEIGHT } else { window.cells.bottom() + 2.0 };
-            let flag = if self.has_flags { self.place_flag(&label, Point::new(x, y), &flags) } else { None };
+            let flag = flags.iter().find(|flag| flag.cursors.contains(&index));
 
             let bar = Rect { x, width: 0.0, ..window.cells };
-            let reach = flag.map_or(bar, |flag| bar.union(&flag));
+            let reach = flag.map_or(bar, |flag| bar.union(&flag.rect));
             out.line(&[Point::new(x, reach.y), Point::new(x, reach.bottom())], stroke(Color::Ink, 2.2));
             match flag {
-                Some(flag) => {
-                    let ink = cursor_ground(above_bars, cursor, flag);
-                    above_bars.text(flag.center(), &label, Font::SMALL_BOLD, Anchor::Middle, ink);
-                    flags.push(flag);
+                Some(flag) if flag.cursors.last() == Some(&index) => {
+                    let ink = cursor_ground(above_bars, cursor, flag.rect);
+                    above_bars.text(flag.rect.center(), &flag.label, Font::SMALL_BOLD, Anchor::Middle, ink);
                 }
+                Some(_) => {}
                 None => {
                     let y = window.cells.y + (index as f64 + 0.5) * window.cells.height / row.cursors.len() as f64;
                     cursor_ground(above_bars, cursor, Rect::around(Point::new(x, y), 9.0, 7.0));
@@ -197,6 +192,46 @@ impl<'a> StripsPicture<'a> {
             }
         }
         out.figures.append(&mut above_bars.figures);
+    }
+
+    /// Places the flags of a row. A flag that is pushed away from its bar would seem to mark another position, so it
+    /// merges with its owner's other flag at that bar.
+    fn flags(&self, row: &Strip, window: &Window) -> Vec<Flag> {
+        let mut flags: Vec<Flag> = Vec::new();
+        if !self.has_flags {
+            return flags;
+        }
+
+        for (index, cursor) in row.cursors.iter().enumerate() {
+            let x = window.x(cursor.before);
+            let y = if index % 2 == 1 { window.cells.y - FLAG_HEIGHT } else { window.cells.bottom() + 2.0 };
+            let place = |name: &str, cursors: Vec<usize>, others: &[Flag]| {
+                let label = match window.start.saturating_sub(cursor.before) {
+                    0 => name.to_owned(),
+                    behind => format!("{name}, {behind} back"),
+                };
+                let others = others.iter().filter(|other| !cursors.contains(&other.cursors[0]));
+                let taken: Vec<Rect> = others.map(|other| other.rect).collect();
+                let rect = self.place_flag(&label, Point::new(x, y), &taken)?;
+                Some(Flag { cursors, label, rect })
+            };
+
+            let own = place(&cursor.label, vec![index], &flags);
+            let is_at_bar = own.as_ref().is_some_and(|flag| flag.rect.x - 1.0 < x && x < flag.rect.right() + 1.0);
+            // Every second cursor is on the same side of the row.
+            if !is_at_bar
+                && let Some(earlier) = index.checked_sub(2)
+                && let twin = &row.cursors[earlier]
+                && (twin.before, twin.hue) == (cursor.before, cursor.hue)
+                && let Some(merged) = place(&merged_label(&twin.label, &cursor.label), vec![earlier, index], &flags)
+            {
+                flags.retain(|flag| flag.cursors != [earlier]);
+                flags.push(merged);
+            } else {
+                flags.extend(own);
+            }
+        }
+        flags
     }
 
     /// Places a flag to the left of its bar, to the right, or else beside another flag, as near to its bar as possible.
@@ -241,6 +276,22 @@ impl<'a> StripsPicture<'a> {
 
     fn windows(&self) -> impl Iterator<Item = (&'a Strip, Window)> {
         self.strips.rows.iter().enumerate().map(|(index, row)| (row, self.window(index, row)))
+    }
+}
+
+/// The label at a cursor's bar.
+struct Flag {
+    /// The indices of the cursors that it names. It has the look of the last.
+    cursors: Vec<usize>,
+    label: String,
+    rect: Rect,
+}
+
+/// Joins two labels without repeating their owner: "search commit & read".
+fn merged_label(first: &str, second: &str) -> String {
+    match second.rsplit_once(' ') {
+        Some((owner, word)) if first.starts_with(owner) => format!("{first} & {word}"),
+        _ => format!("{first} & {second}"),
     }
 }
 

@@ -48,17 +48,27 @@ pub fn headline(headline: &Headline, width: f64) -> Vec<Figure> {
     let end = width - 4.0;
     if headline.history.len() >= 2 && end - start >= SPARKLINE_STEP {
         let (top, bottom) = (23.0, 43.0);
-        let most = headline.history.iter().copied().max().unwrap_or(0).max(1) as f64;
-        let pitch = (end - start) / (headline.history.len() - 1) as f64;
+        let history = sparkline_values(headline);
+        let most = history.iter().copied().max().unwrap_or(0).max(1) as f64;
+        let pitch = (end - start) / (history.len() - 1) as f64;
         let point = |(index, value): (usize, &u64)| {
             Point::new(start + index as f64 * pitch, bottom - (bottom - top) * *value as f64 / most)
         };
-        let points: Vec<_> = headline.history.iter().enumerate().map(point).collect();
+        let points: Vec<_> = history.iter().enumerate().map(point).collect();
         out.line(&[&points[..], &[Point::new(end, bottom), Point::new(start, bottom)]].concat(), fill(ground));
         out.line(&points, stroke(ink, 1.4));
         out.circle(points[points.len() - 1], 2.5, fill(ink));
     }
     out.figures
+}
+
+/// The history, ending at the displayed value if that is a plain count. A lab may display a newer one than it has recorded.
+fn sparkline_values(headline: &Headline) -> Vec<u64> {
+    let mut values = headline.history.clone();
+    if let (Some(last), Ok(count)) = (values.last_mut(), headline.value.parse()) {
+        *last = count;
+    }
+    values
 }
 
 /// Draws an earlier value and an arrow, if they fit into a width. Returns where the present value starts.
@@ -76,4 +86,15 @@ fn draw_before(out: &mut Drawing, before: &str, width: f64) -> Option<f64> {
     out.line(&[tail, tip], stroke(Color::Mute, 1.4));
     out.line(&[tip.moved(-4.0, -3.5), tip, tip.moved(-4.0, 3.5)], stroke(Color::Mute, 1.4));
     Some(end)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_sparkline_ends_at_the_displayed_count() {
+        assert_eq!(sparkline_values(&Headline::count("Items", vec![2, 5, 5]).showing("0")), [2, 5, 0]);
+        assert_eq!(sparkline_values(&Headline::duration("Latency", vec![1_000, 5_000])), [1_000, 5_000]);
+    }
 }

@@ -124,12 +124,28 @@ fn a_crowded_flag_stays_beside_the_flag_in_its_way() {
         cursor.before = before;
     }
     strips.rows[0].cursors[3].label = "billing processed".into();
+    strips.rows[0].cursors[3].hue = Some(2);
     let layout = Arranger::default().arrange(&mut stage, DESKTOP).unwrap();
     let figures = draw::backdrop(&stage, &layout);
     let flag =
         |label| figures.iter().find(|it| texts(std::slice::from_ref(it)) == [label]).unwrap().text_box().unwrap();
     let gap = flag("billing committed").x - flag("billing processed").right();
     assert!((0.0..15.0).contains(&gap), "{gap}");
+}
+
+#[test]
+fn crowded_flags_of_one_owner_at_one_position_merge() {
+    let mut stage = board_examples::partitions();
+    let Content::Strips(strips) = &mut stage.scene.as_mut().unwrap().board[0].content else { panic!("no strips") };
+    strips.rows.truncate(1);
+    for (cursor, before) in strips.rows[0].cursors.iter_mut().zip([109, 114, 109, 114]) {
+        cursor.before = before;
+    }
+    strips.rows[0].cursors[3].label = "billing processed".into();
+    let layout = Arranger::default().arrange(&mut stage, DESKTOP).unwrap();
+    let figures = draw::backdrop(&stage, &layout);
+    assert!(texts(&figures).contains(&"billing committed & processed"));
+    assert!(!texts(&figures).contains(&"billing committed"));
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Makes the tour of a story that has been played.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -16,7 +17,7 @@ use super::playhead::Playhead;
 use super::{ring_figure, wording};
 use crate::story::action::Action;
 use crate::story::cast::Cast;
-use crate::story::{Shown, Statement, Story};
+use crate::story::{Dialect, Shown, Statement, Story};
 
 /// The shortest and the longest time that a step takes to watch, unless its caption takes longer to read.
 const STEP_SECONDS_MIN: f64 = 2.0;
@@ -41,6 +42,8 @@ pub struct Draft {
     reveal: Reveal,
     /// The servers that a figure of a ring no longer has when it begins.
     departed: Vec<String>,
+    /// The servers on a hash ring when it begins, and the version of that membership.
+    ring: RingMembers,
 }
 
 impl Draft {
@@ -58,7 +61,27 @@ impl Draft {
             first_command: session.applied(),
             reveal: picture.reveal.clone(),
             departed: ring_figure::departed(&picture.reveal, playhead),
+            ring: RingMembers::of(playhead),
         }
+    }
+}
+
+/// The membership of a hash ring. It is empty in other labs.
+#[derive(Default)]
+struct RingMembers {
+    epoch: u64,
+    servers: BTreeSet<String>,
+}
+
+impl RingMembers {
+    fn of(playhead: &Playhead) -> Self {
+        if Dialect::of(playhead.info()) != Dialect::Ring {
+            return Self::default();
+        }
+        let Ok(ring) = playhead.ring(None) else { return Self::default() };
+        let servers = ring.newest().membership.servers.iter().map(|(name, _)| name.clone()).collect();
+        // A change begins with an odd epoch, and ends with the next.
+        Self { epoch: ring.epoch.next_multiple_of(2), servers }
     }
 }
 
@@ -76,6 +99,7 @@ pub fn tour(story: &Story, performer: &Performer, picture: &Picture, mut drafts:
 
     let (end, commands) = (Draft::new(0, "", playhead, picture), playhead.session.run().commands);
     let (mut steps, mut stops) = (Vec::new(), Vec::new());
+    let mut has_partial_moves = false;
     for (draft, next) in drafts.iter().zip(drafts.iter().skip(1).chain([&end])) {
         let run = Run { commands: commands[..next.first_command].to_vec(), ..performer.base.clone() };
         let Range { start: start_us, end: end_us } = period(draft, next);
@@ -83,6 +107,13 @@ pub fn tour(story: &Story, performer: &Performer, picture: &Picture, mut drafts:
         let mut step = step(story, performer, draft, &stop);
         for id in next.departed.iter().filter(|id| draft.reveal.choice_for(id).is_none()) {
             step.reveal.set_node(id, false);
+        }
+        // Servers join and leave one by one, and the ring counts only the keys that the last of them has moved.
+        if next.ring.epoch != draft.ring.epoch {
+            has_partial_moves = draft.ring.servers.symmetric_difference(&next.ring.servers).count() > 1;
+        }
+        if has_partial_moves {
+            step.reveal.set_part(Part::Moves, false);
         }
         steps.push(step);
         stops.push(stop);

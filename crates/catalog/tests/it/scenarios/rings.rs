@@ -42,6 +42,21 @@ fn keys_are_counted_or_named() {
 }
 
 #[test]
+fn moved_keys_are_counted_only_while_the_count_is_complete_and_current() {
+    for (story, is_counted) in [
+        ("add D", true),
+        ("add 2 servers", false),
+        ("remove A, B", false),
+        ("add 2 servers\nwait 1s", false),
+        ("add 2 servers\nremove A", true),
+        ("add D\nkeys x, y", false),
+    ] {
+        let svg = super::stills::draw(&format!("hash-ring: A, B, C\nkeys a, b, c, d\n{story}"), None);
+        assert_eq!(super::stills::texts(&svg).contains(&"keys moved"), is_counted, "{story}");
+    }
+}
+
+#[test]
 fn a_lookup_shows_its_key() {
     let text = "ring: A\nkeys x, y\nlook up x\nexpect A has 2 keys";
     assert_eq!(captions(text), ["x belongs to A."]);

@@ -111,6 +111,14 @@ fn the_still_of_a_wait_shows_a_claim_that_is_soon_over() {
 }
 
 #[test]
+fn the_still_of_finished_maps_has_no_counts_yet() {
+    for (event, has_counts) in [("maps done", false), ("finished", true)] {
+        let svg = draw(&format!("map-reduce\nCoordinator count \"team team go go\", then wait for {event}"), None);
+        assert_eq!(texts(&svg).contains(&"go: 2"), has_counts, "{event}");
+    }
+}
+
+#[test]
 fn a_promotion_is_not_called_lossless_while_a_lost_write_is_acknowledged() {
     let story = "single-leader: M1, R2, R3\nclients C1\nset mode = async\nsplit M1, C1 | R2, R3, Monitor\n\
                  wait for R2 is primary\nC1 writes x=1 to M1";

@@ -15,6 +15,7 @@ pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
     size: "workers",
     named: "n",
     nouns: "job",
+    phase_ends: "maps-done",
     aliases: &[("m1", "master")],
     ..ScenarioInfo::DEFAULT
 };

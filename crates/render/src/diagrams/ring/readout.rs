@@ -60,9 +60,9 @@ pub fn example(model: &Model<'_>) -> Vec<Line> {
     lines
 }
 
-/// The number of keys that have reached a new owner in the latest change.
+/// The number of keys that have reached a new owner in the latest change, until more keys are added.
 pub fn moves(Model { ring, tally, reveal, .. }: &Model<'_>) -> Vec<Line> {
-    if !reveal.shows(Part::Moves) || !tally.has_moves(ring) {
+    if !reveal.shows(Part::Moves) || !tally.has_moves(ring) || tally.is_outdated() {
         return Vec::new();
     }
     let moved = tally.keys.iter().filter(|key| key.has_moved()).count();

@@ -105,6 +105,11 @@ impl Tally {
         self.is_preview || ring.change.is_some()
     }
 
+    /// Whether keys were added after the latest change, so that its total is no longer that of the ring.
+    pub const fn is_outdated(&self) -> bool {
+        self.total < self.keys.len()
+    }
+
     /// The heading of the keys that move, unless the ring has never changed.
     pub fn heading(&self, ring: &Ring, renames: &Renames) -> Option<String> {
         if self.is_preview {

@@ -8,6 +8,7 @@ use crate::play::remark::{Remark, Remedy};
 use crate::problem::Problem;
 use crate::story::action::Action;
 use crate::story::claim::Claim;
+use crate::words::is_listed;
 
 /// A brief pause lasts this fraction of a second on screen.
 const BRIEF_DIVISOR: u64 = 20;
@@ -40,11 +41,17 @@ impl Performer {
         self.playhead.play_until_calm()
     }
 
-    /// The moment that a step describes if it has just ended with a wait, in µs: now, unless the claim is false again.
+    /// The moment that a step describes if it has just ended with a wait, in µs: now, unless the claim is false again or
+    /// marks the end of a phase.
     pub fn moment_of_wait(&mut self, action: &Action) -> Option<u64> {
         let (claim, true_us) = self.came_true.take()?;
         if !matches!(action.parts().last(), Some(Action::WaitFor(_))) {
             return None;
+        }
+        if let Claim::Event(event, _) = claim
+            && is_listed(self.playhead.info().scenario.phase_ends, event.meaning)
+        {
+            return Some(true_us);
         }
         Some(if Judge::for_wait(&self.playhead).holds(&claim) { self.playhead.now_us() } else { true_us })
     }

@@ -15,9 +15,14 @@ fn ballot_row(label: &'static str, ballot: Ballot) -> Row {
     if ballot.round == 0 { Row::new(label, "") } else { Row::new(label, ballot.to_string()).hue(ballot_hue(ballot)) }
 }
 
-fn value_row(label: &'static str, decree: Option<Decree>, names: &Names) -> Row {
+/// A value with its key, if the story has one: "x=2".
+fn value_text(decree: Decree, names: &Names) -> String {
     let key = if names.has_datum("Value") { names.datum("Value") + "=" } else { String::new() };
-    Row::new(label, decree.map(|decree| key + &names.datum(decree)).unwrap_or_default())
+    key + &names.datum(decree)
+}
+
+fn value_row(label: &'static str, decree: Option<Decree>, names: &Names) -> Row {
+    Row::new(label, decree.map(|decree| value_text(decree, names)).unwrap_or_default())
 }
 
 pub(super) fn acceptor(node: NodeId, state: &AcceptorState, context: Context<'_>) -> Card {
@@ -86,9 +91,10 @@ pub(super) fn voters(context: Context<'_>) -> Group {
     let Some((vote, voters)) = leading_tally(context) else {
         return Group { tier: ACCEPTOR_TIER, ..Group::default() };
     };
-    let (value, count) = (vote.decree, voters.len());
+    let value = value_text(vote.decree, context.names);
+    let acceptors = context.world.config().acceptors;
     Group {
-        label: format!("{count} accepted {}, {needed} needed", context.names.datum(value)),
+        label: format!("{value} accepted by {} of {acceptors}: quorum is {needed}", voters.len()),
         tier: ACCEPTOR_TIER,
         members: voters.iter().map(|voter| voter.index()).collect(),
         hue: ballot_hue(vote.ballot),

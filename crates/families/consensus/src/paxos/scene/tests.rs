@@ -38,7 +38,7 @@ fn a_later_proposer_adopts_the_chosen_value() {
     assert_eq!(callout_title(&session), "Proposer 2 has to propose 10.");
     assert_eq!(values(&card(&session, "p2")), ["1.2", "20", ""]);
     assert!(scene(&session).key_moment);
-    assert_eq!(scene(&session).groups[0].label, "3 accepted 10, 2 needed");
+    assert_eq!(scene(&session).groups[0].label, "10 accepted by 3 of 3: quorum is 2");
     assert_eq!(values(&card(&scenario.session_at_ms(200), "p2")), ["1.2", "20", "10"]);
 }
 
@@ -47,7 +47,10 @@ fn a_single_value_has_its_voters_outlined_instead_of_a_log() {
     let scenario = paxos("duel=off").commands([cmd::crash("n1").at_ms(0), propose(1, "p1", 10)]);
     assert!(scene(&scenario.session_at_ms(5)).groups[0].members.is_empty());
     let chosen = scene(&scenario.session_at_ms(200));
-    assert_eq!((chosen.groups[0].label.as_str(), &chosen.groups[0].members), ("2 accepted 10, 2 needed", &vec![1, 2]));
+    assert_eq!(
+        (chosen.groups[0].label.as_str(), &chosen.groups[0].members),
+        ("10 accepted by 2 of 3: quorum is 2", &vec![1, 2])
+    );
     assert!(chosen.shelves.iter().all(|shelf| shelf.label == "Ballots, in order"));
     let multi = scene(&scenario.set("multi=on").session_at_ms(200));
     assert!(multi.groups.is_empty());

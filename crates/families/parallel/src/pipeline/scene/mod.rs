@@ -115,7 +115,12 @@ impl SceneModel<PipelineLab> for PipelineScene {
         if notes(record).any(|note| note == Note::Started) {
             *self = Self::new();
         }
-        let Some(process) = world.node(PROCESS) else { return self.gantt.end_all(now_us) };
+        let Some(process) = world.node(PROCESS) else {
+            self.gantt.end_all(now_us);
+            self.throughput.set(now_us, 0);
+            self.in_flight.set(now_us, 0);
+            return;
+        };
         for note in notes(record) {
             match note {
                 Note::Processed(worker, _) => self.gantt.end(worker.task(), now_us),

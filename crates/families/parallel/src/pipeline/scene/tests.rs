@@ -59,6 +59,13 @@ fn each_button_of_the_guide_leads_to_the_next_hint() {
 }
 
 #[test]
+fn a_crash_takes_the_histories_of_the_headlines_to_zero() {
+    let session = watched().at_ms(300, cmd::crash(PROCESS)).session_at_ms(400);
+    let figures: Vec<_> = scene(&session).headlines.iter().map(Headline::figure).collect();
+    assert_eq!(figures, [Some(0); 2]);
+}
+
+#[test]
 fn throughput_counts_items_that_finish_together() {
     let session = watched().set("workers-1=8 workers-2=8 workers-3=8").session_at_ms(300);
     assert_eq!(headline_values(&session)[0], "400");
