@@ -149,7 +149,7 @@ static INFO: LabInfo = LabInfo {
                 "The copies agree, but one value can keep only one edit.",
                 "This CRDT’s rule is last write wins. If two are equally new, the author’s ID decides.",
             )
-            .once(Predicate::figure_at_least(1, 1))
+            .once(ALL_EDITS_ARE_EVERYWHERE)
             .leads_to("equal-without-asking"),
         ],
         purposes: PURPOSES,
