@@ -100,6 +100,9 @@ fn participants(trace: &Trace, selection: &Selection<'_>, steps: &[StoryStep]) -
         if is_commanded || step.has_chips() {
             nodes.extend(step.node);
         }
+        if let Trigger::Command(Command::Cut { from, to, .. }, _) = &step.trigger {
+            nodes.extend([from.index(), to.index()]);
+        }
         nodes.extend(
             step.node.filter(|&node| step.changes.iter().any(|it| it.node == node && selection.changes.is_drawn(it))),
         );
@@ -289,7 +292,7 @@ impl Lister<'_> {
     /// Begins and ends the lines between neighbors whose link is cut. Returns whether a line shows the change.
     ///
     /// Sides whose lifelines alternate get no lines, because each side's own messages would cross them. Nor does a single cut
-    /// link that others get around.
+    /// link that others get around, or one that arrows only pass. A new line that stops no arrow needs a remark too.
     fn update_cuts(&mut self, cut_links: &[(usize, usize)]) -> bool {
         let is_cut = |a: usize, b: usize| cut_links.contains(&(a, b)) && cut_links.contains(&(b, a));
         let has_line: Vec<bool> = self.nodes.array_windows().map(|&[a, b]| is_cut(a, b)).collect();
@@ -306,14 +309,19 @@ impl Lister<'_> {
             blocks.len() > 3 && blocks.iter().enumerate().any(rejoins) || blocks.array_windows().any(is_bridged);
 
         let before = self.events.len();
+        let mut stops_arrow = false;
         for (left, has_line) in has_line.into_iter().enumerate() {
-            if has_line && !is_interleaved {
+            let arrows = if has_line { self.arrows_across(left, cut_links) } else { Vec::new() };
+            let is_barrier = arrows.iter().any(|it| it.fate == Fate::Lost && is_cut(it.from, it.to));
+            let is_passed = arrows.iter().any(|it| it.fate == Fate::Delivered && !is_cut(it.from, it.to));
+            stops_arrow |= is_barrier;
+            if has_line && !is_interleaved && (is_barrier || !is_passed) {
                 self.begin_span(SpanKey::Cut(left), left, SpanKind::Cut);
             } else {
                 self.end_span(SpanKey::Cut(left));
             }
         }
-        self.events.len() > before && !is_interleaved
+        self.events.len() > before && !is_interleaved && (stops_arrow || !self.cuts_more_links())
     }
 
     /// Names a command that leaves no other mark, unless the author's heading explains it.
@@ -389,6 +397,19 @@ impl Lister<'_> {
             count => format!("Each of {count} links {}", describe_link_change(change)),
         };
         self.push(Content::Remark(text, Tone::Plain));
+    }
+
+    /// The arrows that pass the right of a lifeline while the present links are cut.
+    fn arrows_across(&self, left: usize, cut_links: &[(usize, usize)]) -> Vec<&Message> {
+        let trace = &self.tracer.trace;
+        let differs = |step: &usize| matches!(&trace.steps[*step].trigger, Trigger::Command(_, it) if it != cut_links);
+        let start = (0..self.now).rfind(differs).map_or(0, |step| step + 1);
+        let end = (self.now..trace.steps.len()).find(differs).unwrap_or(usize::MAX);
+        let is_left = |node: usize| self.nodes[..=left].contains(&node);
+
+        let drawn = trace.messages.iter().enumerate().filter(|(index, _)| self.selection.has_arrow(*index));
+        let ends_in_period = |it: &Message| it.ended.is_some_and(|step| (start..end).contains(&step));
+        drawn.map(|(_, it)| it).filter(|it| ends_in_period(it) && is_left(it.from) != is_left(it.to)).collect()
     }
 
     fn cuts_more_links(&self) -> bool {

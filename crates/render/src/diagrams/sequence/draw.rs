@@ -20,7 +20,7 @@ const HEAD_LENGTH: f64 = 9.0;
 const TOOTH: Size = Size::new(4.0, 8.0);
 /// The hue of a band that waits.
 const WAITING_HUE: u32 = 1;
-const DASHED_HEIGHT_MIN: f64 = 30.0;
+const SPAN_HEIGHT_MIN: f64 = 30.0;
 
 struct Painter<'a> {
     sequence: &'a Sequence,
@@ -112,10 +112,8 @@ impl Painter<'_> {
                 SpanKind::Band(Tone::Held(hue)) => fill(Color::Hue(hue)),
                 SpanKind::Band(Tone::Bad) => fill(Color::FaultGround).stroke(Color::Fault, 1.2),
                 SpanKind::Band(_) => fill(Color::Tint(WAITING_HUE)),
-                // Between two adjacent chips, only scraps of the outline would show.
-                SpanKind::Paused | SpanKind::Down if bottom - top < DASHED_HEIGHT_MIN && bottom < self.front => {
-                    continue;
-                }
+                // Only a scrap of these would show. A chip or the lifeline's name says the same.
+                SpanKind::Paused | SpanKind::Down | SpanKind::Highlight if bottom - top < SPAN_HEIGHT_MIN => continue,
                 SpanKind::Request => fill(Color::Panel).stroke(Color::Frame, 1.4),
                 SpanKind::Paused => fill(Color::Chip).stroke(Color::Mute, 1.2).dashed_if(true),
                 SpanKind::Down => fill(Color::FaultGround).stroke(Color::Fault, 1.2).dashed_if(true),

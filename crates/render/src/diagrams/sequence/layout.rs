@@ -1,7 +1,9 @@
 //! Gives each lifeline its column and each row its place. Every text has room of its own, and wraps to fit it.
 
+use std::ops::RangeInclusive;
+
 use view::geometry::{Point, Size};
-use view::lens::sequence::{Arrow, Content, Fate, Row, Sequence, SpanKind};
+use view::lens::sequence::{Arrow, Chip, Content, Fate, Row, Sequence, SpanKind};
 
 use crate::shapes::obstacles::is_blocked;
 use crate::shapes::rect::Rect;
@@ -154,6 +156,10 @@ impl Layout {
         let room = self.size.width - 2.0 * MARGIN;
         let of_block = |block: Block| Place { y: block.rect.center().y, block, bottom: 0.0 };
         let at = |y: f64| Place { y, ..Place::default() };
+        let previous = sequence.rows[..index].iter().rposition(|row| !matches!(row.content, Content::End(_)));
+        let heading_top = previous
+            .filter(|&row| matches!(sequence.rows[row].content, Content::Heading(..)))
+            .map(|row| self.places[row].block.rect.y);
         match &sequence.rows[index].content {
             Content::Heading(_, text) => {
                 let block = Block::new(text, HEADING_FONT, room - HEADING_INDENT - 8.0, Size::new(0.0, 5.0));
@@ -189,6 +195,13 @@ impl Layout {
             Content::Gap(text) | Content::Remark(text, _) => {
                 let block = Block::new(text, CHIP_FONT, room, Size::new(7.0, 3.0));
                 of_block(self.centered(block, self.size.width / 2.0, top))
+            }
+            // A heading that tells of a heal would cut a scrap off the line.
+            Content::End(span)
+                if sequence.spans[*span].kind == SpanKind::Cut
+                    && let Some(y) = heading_top =>
+            {
+                at(y)
             }
             // These need some length, even if nothing else happens.
             Content::End(span) if matches!(sequence.spans[*span].kind, SpanKind::Cut | SpanKind::Highlight) => {
@@ -255,32 +268,31 @@ impl Layout {
         Block { rect: Rect { y, ..block.rect }, ..block }
     }
 
-    /// Slides each chip, note and remark sideways, as little as possible, until no arrow passes behind it. One on a lifeline stays on it.
+    /// Slides each text sideways, as little as possible, until no other row's arrow passes behind it.
     fn clear_steep_arrows(&mut self, sequence: &Sequence) {
         const STEP: f64 = 4.0;
-        const OVERHANG_MIN: f64 = 10.0;
-        let arrows = sequence.arrows.iter().zip(&self.arrow_ys).filter(|(_, [top, bottom])| bottom - top > SLOPE);
-        let lines: Vec<[Point; 2]> = arrows
-            .map(|(arrow, &[top, bottom])| [Point::new(self.x(arrow.from), top), Point::new(self.x(arrow.to), bottom)])
-            .collect();
-        let is_crossed = |rect: &Rect| lines.iter().any(|line| is_blocked(line, &[rect.grown(2.0)]));
+        let mut lines = Vec::new();
+        for (arrow, &[top, bottom]) in sequence.arrows.iter().zip(&self.arrow_ys) {
+            if bottom - top > SLOPE {
+                lines.push([Point::new(self.x(arrow.from), top), Point::new(self.x(arrow.to), bottom)]);
+            }
+        }
 
         for (index, row) in sequence.rows.iter().enumerate() {
-            let lifeline = match &row.content {
-                Content::Chip(chip) => Some(chip.lifeline),
-                Content::Note(lifeline, _) => Some(*lifeline),
-                Content::Gap(_) | Content::Remark(..) => None,
-                _ => continue,
-            };
-            let home = self.places[index].block.rect;
-            if !is_crossed(&home) {
+            let Place { block, y, .. } = &self.places[index];
+            let home = block.rect;
+            // A label's own arrow starts just below it.
+            let is_crossed =
+                |rect: &Rect| lines.iter().any(|line| line[0].y < *y && is_blocked(line, &[rect.grown(2.0)]));
+            let Some(centers) = self.centers_of(sequence, &row.content, home.width) else { continue };
+            if block.lines.is_empty() || !is_crossed(&home) {
                 continue;
             }
 
             let is_free = |rect: &Rect| {
                 let mut others = self.places.iter().enumerate().filter(|&(other, _)| other != index);
                 (EDGE..=self.size.width - EDGE - rect.width).contains(&rect.x)
-                    && lifeline.is_none_or(|it| (self.x(it) - rect.center().x).abs() <= rect.width / 2.0 - OVERHANG_MIN)
+                    && centers.contains(&rect.center().x)
                     && !is_crossed(rect)
                     && others.all(|(_, other)| !other.block.rect.intersects(&rect.grown(1.0)))
             };
@@ -289,6 +301,27 @@ impl Layout {
             if let Some(rect) = shifts.map(|shift| home.moved(Point::new(shift, 0.0))).find(is_free) {
                 self.places[index].block.rect = rect;
             }
+        }
+    }
+
+    /// The range in which the center of a row's text may lie, if it can slide. A chip stays on its lifeline. A label stays above its
+    /// arrow, or beside the arrow's start.
+    fn centers_of(&self, sequence: &Sequence, content: &Content, width: f64) -> Option<RangeInclusive<f64>> {
+        const OVERHANG_MIN: f64 = 10.0;
+        let around = |lifeline: usize, reach: f64| self.x(lifeline) - reach..=self.x(lifeline) + reach;
+        let beside = width / 2.0 + OVERHANG_MIN;
+        match *content {
+            Content::Chip(Chip { lifeline, .. }) | Content::Note(lifeline, _) => {
+                Some(around(lifeline, width / 2.0 - OVERHANG_MIN))
+            }
+            Content::Arrow(arrow) if sequence.arrows[arrow].fate == Fate::Delivered => {
+                let Arrow { from, to, .. } = sequence.arrows[arrow];
+                let (from, to) = (self.x(from), self.x(to));
+                Some(if from < to { from - beside..=to } else { to..=from + beside })
+            }
+            Content::Arrow(arrow) | Content::Departure(arrow) => Some(around(sequence.arrows[arrow].from, beside)),
+            Content::Gap(_) | Content::Remark(..) => Some(0.0..=self.size.width),
+            _ => None,
         }
     }
 
@@ -350,6 +383,25 @@ mod tests {
         let layout = layout_of("write", 1, 2);
         let [top, bottom] = layout.arrow_ys[0];
         let line = [Point::new(layout.x(0), top), Point::new(layout.x(2), bottom)];
+        assert!(!is_blocked(&line, &[layout.places[1].block.rect]));
+    }
+
+    #[test]
+    fn a_label_makes_way_for_the_arrow_that_it_crosses() {
+        let lifeline = |name: &str| Lifeline { id: name.to_owned(), name: name.to_owned(), kind: NodeKind::Client };
+        let label = "account=80".to_owned();
+        let arrow = Arrow { from: 0, to: 1, kind: "Write", label, count: 1, is_reply: false, fate: Fate::Delivered };
+        let contents = [Content::Departure(0), Content::Arrow(1), Content::Arrival(0)];
+        let sequence = Sequence {
+            lifelines: ["A", "B"].map(lifeline).into(),
+            arrows: vec![arrow.clone(), Arrow { from: 1, to: 0, ..arrow }],
+            spans: Vec::new(),
+            rows: contents.map(|content| Row { step: None, event: 0, time_us: 0, content }).into(),
+        };
+
+        let layout = Layout::new(&sequence, None);
+        let [top, bottom] = layout.arrow_ys[0];
+        let line = [Point::new(layout.x(0), top), Point::new(layout.x(1), bottom)];
         assert!(!is_blocked(&line, &[layout.places[1].block.rect]));
     }
 
