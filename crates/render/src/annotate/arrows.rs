@@ -6,7 +6,7 @@ use view::{Condition, Link, Stage, shapes};
 
 use super::arrow_ends;
 use super::arrow_paths::{Cover, Paths, index_of, points_of, smoothed};
-use super::line_labels::{LabelSpace, LabeledLine, MISLEADING_COST};
+use super::line_labels::{LINE_COST, LabelSpace, LabeledLine, MISLEADING_COST};
 use super::link_faults::{self, FaultLine, ShownFault};
 use crate::draw;
 use crate::layout::Layout;
@@ -25,8 +25,8 @@ const LANE_OFFSET: f64 = 7.0;
 const SHORTFALL: usize = 5;
 /// The distance between a partition's border and the cross of a message that it stops.
 const BORDER_GAP: f64 = 13.0;
-/// The most that a label may cost if a neighbor has the same one.
-const REPEAT_COST_MAX: f64 = 25.0;
+/// A label that a neighbor has too must cost less than this, so it never covers a link.
+const REPEAT_COST_MAX: f64 = LINE_COST;
 
 /// An arrow with its line, from its tail to its tip.
 struct Routed<'a> {
@@ -140,7 +140,12 @@ fn draw_routed(routed: &[Routed<'_>], faults: &[FaultLine], stage: &Stage, layou
     space.avoided.extend(plain_links.flat_map(|link| points_of(stage, link.a, link.b)));
     overlay.clear_count = draw_labels(&mut out, routed, &mut space, stage, layout);
     for fault in faults {
-        fault.draw_label(&mut out.scope(("fault", fault.ends)), &mut space);
+        // On a link that is cut in one direction, the label keeps off the arrow that gets through.
+        let is_stopped = |it: &Routed<'_>| fault.joins(it.ends) && it.arrow.fate == Fate::Lost;
+        let has_loss = routed.iter().any(is_stopped);
+        let unaffected = routed.iter().filter(|it| if has_loss { !is_stopped(it) } else { !fault.joins(it.ends) });
+        let others: Vec<&LabeledLine> = unaffected.map(|it| &it.line).collect();
+        fault.draw_label(&mut out.scope(("fault", fault.ends)), &mut space, &others);
     }
     Overlay { notes: out.figures, ..overlay }
 }

@@ -20,7 +20,7 @@ const LINE_HEIGHT: f64 = StepArrow::LINE_HEIGHT;
 const PADDING: Size = Size::new(5.0, 1.5);
 /// The places along a line that a label may take, best first, and its distances from the line.
 const SHARES: [f64; 9] = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.1, 0.9];
-const GAPS: [f64; 5] = [3.0, 12.0, 22.0, 34.0, 50.0];
+const GAPS: [f64; 7] = [3.0, 12.0, 22.0, 34.0, 50.0, 70.0, 92.0];
 /// From this distance on, a leader joins a label to its line.
 const LEADER_GAP_MIN: f64 = 7.0;
 /// A label is ambiguous unless the next arrow is this much farther away than its own.
@@ -30,7 +30,7 @@ pub const MISLEADING_COST: f64 = 60.0;
 /// The cost of a label that would cover all of its own line.
 const COVER_COST: f64 = 24.0;
 /// The cost of a label that covers a link without an arrow, and of one that covers the border of a partition.
-const LINE_COST: f64 = 15.0;
+pub const LINE_COST: f64 = 25.0;
 const BORDER_COST: f64 = 35.0;
 
 /// A line and the rows of its label.

@@ -61,10 +61,10 @@ impl FaultLine {
         }
     }
 
-    /// A cut whose label has no room gets the mark of the live stage.
-    pub fn draw_label(&self, out: &mut Drawing, space: &mut LabelSpace) {
+    /// A cut whose label has no room gets the mark of the live stage. `arrows` are the lines that the label could be taken for.
+    pub fn draw_label(&self, out: &mut Drawing, space: &mut LabelSpace, arrows: &[&LabeledLine]) {
         let ground = if self.is_cut { Color::FaultGround } else { Color::WaitGround };
-        match space.place(&self.line, &[]) {
+        match space.place(&self.line, arrows) {
             Some((rect, _)) => space.draw(out, &self.line, rect, ground),
             None if self.is_cut => draw::cut_slashes(out, &self.line.points, 0.5, 1.0),
             None => {}

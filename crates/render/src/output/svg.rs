@@ -349,6 +349,8 @@ impl Canvas {
             let _ = writeln!(out, "<g transform=\"{place}\" {round}>{}</g>", portable_markup(figures));
         };
 
+        // The header goes on top, because a highlight's veil may reach beyond a cropped area. Negating 0 would print as -0.
+        group(0.0 - area.x, header.height - area.y, self.scale, &self.figures);
         let pitch = header.headline_pitch;
         for (index, (headline, centered)) in headlines.iter().zip(headline_row(headlines, area.width)).enumerate() {
             let (x, width) = match self.caption {
@@ -360,8 +362,6 @@ impl Canvas {
         if let Some(callout) = &self.callout {
             group(0.0, 0.0, 1.0, &header.caption(callout));
         }
-        // Negating 0 would print as -0.
-        group(0.0 - area.x, header.height - area.y, self.scale, &self.figures);
         out + "</svg>\n"
     }
 }

@@ -47,7 +47,11 @@ pub fn step_arrows(session: &Session, base_step: u64) -> Vec<StepArrow> {
         }
     }
 
-    // A step that sends nothing shows the earlier messages that it receives, or that still wait.
+    // A step that sends nothing shows the earlier messages that it receives, or that still wait. After a request, they would
+    // pass for its result.
+    if trace.steps[1..].iter().any(|step| matches!(step.trigger, Trigger::Command(Command::Request { .. }, _))) {
+        earlier.retain(|&index| trace.messages[index].fate == Fate::Lost);
+    }
     let all = if own.is_empty() { earlier } else { own };
     // A busy step shows only what follows from its own requests.
     let mut requested = all.clone();
