@@ -137,9 +137,19 @@ pub(crate) fn moment(record: PlainRecord, names: &Names, info: &LabInfo, forgets
         PlainEvent::Command(Command::Clock { .. }) => "clock",
         _ => "",
     };
-    let label = label(&record, names, info);
+    let is_refused = record.outcomes.iter().any(|outcome| matches!(outcome, PlainOutcome::Refused(_)));
+    let label = match &record.event {
+        PlainEvent::Command(Command::Request { op, .. }) if is_refused => {
+            let op = info.ops.iter().find(|it| it.id == crate::operation::id_of(op));
+            format!("{}: refused", op.map_or("Request", |it| it.title))
+        }
+        _ => label(&record, names, info),
+    };
     let PlainRecord { step, time_us, wall_us, cause, narration, .. } = record;
     let Narration { statement, weight, topic, stamp, annotation, parts, .. } = narration;
+    // The node has not seen a refused request, so the lab's marks do not apply.
+    let annotation = if is_refused { None } else { annotation };
+    let weight = if is_refused { weight.max(Weight::Event) } else { weight };
     let text = statement.text();
     let stamp = stamp.unwrap_or(Stamp { wall_us: wall_us.map(|us| us as i64), ..Stamp::default() });
     let to_event = |part: Narration| {

@@ -155,3 +155,20 @@ fn a_cut_link_has_a_label_with_its_direction() {
 fn a_refused_request_in_a_sequence_diagram_says_so() {
     assert!(shows(&format!("{ELECTED}show sequence\nB transfer C"), "Transfer leadership: refused"));
 }
+
+#[test]
+fn a_clock_exercise_draws_a_cut_link() {
+    let story = "clocks: P1, P2, P3\nP1 does a\ncut P1 - P2\nP2 does b";
+    assert!(shows(story, "P1–P2 cut"));
+    assert!(!shows("clocks: P1, P2, P3\nP1 does a\ncut P1 - P2\nheal\nP2 does b", "P1–P2 cut"));
+}
+
+#[test]
+fn a_refused_request_in_a_space_time_diagram_says_so() {
+    assert!(shows("true-time: Oslo, Tokyo\ncrash Oslo\nOslo read", "Read: refused"));
+}
+
+#[test]
+fn a_cut_that_stops_no_message_in_a_sequence_diagram_has_its_name() {
+    assert!(shows("vector-clocks: Alice, Bob\nshow sequence\nisolate Alice\nheal", "Alice is cut off"));
+}

@@ -15,8 +15,8 @@ const DISTINCT_ARROWS_MAX: usize = 1_200;
 const DIM_HEADS_MAX: usize = 400;
 /// With more than this, arrows are thin and have small heads.
 const BOLD_ARROWS_MAX: usize = 160;
-/// The share of its way that a lost message covers, unless a cut stops it.
-const STUB_SHARE: f64 = 0.4;
+/// The distance from its receiver's line at which a lost message ends unless a cut stops it, as a share of the gap between lines.
+const LOST_SHORTFALL: f64 = 0.35;
 
 /// The ends of an arrow, and the destination of a message in flight.
 pub(super) struct Route {
@@ -70,13 +70,17 @@ impl<'a> Plot<'a> {
         let (source, target) = (self.lane(message.sender), self.lane(message.receiver));
         let begin = viewport.place(self.moment(message.from?));
         let now = viewport.place(self.now.moment);
-        let length = (target - source).abs() * if self.is_conversation { 1.0 } else { 0.35 };
+        let distance = (target - source).abs().max(1.0);
+        let gap = self.gap(viewport).abs().min(distance);
+        let length = gap * if self.is_conversation { 1.0 } else { 0.35 };
         if begin + length < 0.0 || begin > viewport.along {
             return None;
         }
 
         let blocker = self.blocking_outage(message);
-        let share = blocker.map_or(STUB_SHARE, |(_, across)| (across - source) / (target - source));
+        // Next to another line, the cross would seem to belong to that process.
+        let unblocked_share = 1.0 - LOST_SHORTFALL * gap / distance;
+        let share = blocker.map_or(unblocked_share, |(_, across)| (across - source) / (target - source));
         let mut end = begin + length * share;
         if self.is_conversation && self.has_time_axis() && begin <= now {
             let healed_us = blocker.and_then(|(outage, _)| outage.until_us);

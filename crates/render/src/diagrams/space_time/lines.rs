@@ -114,7 +114,7 @@ impl Plot<'_> {
     }
 
     /// The positions of an outage's barriers: between neighbors whose link is cut, or else across the first cut link.
-    fn barriers(&self, outage: &Outage) -> Vec<f64> {
+    pub(super) fn barriers(&self, outage: &Outage) -> Vec<f64> {
         let mut order: Vec<u32> = (0..self.lanes.len() as u32).collect();
         order.sort_by(|a, b| self.lane(*a).total_cmp(&self.lane(*b)));
         let middle = |pair: &[u32]| f64::midpoint(self.lane(pair[0]), self.lane(pair[1]));
@@ -142,7 +142,7 @@ impl Plot<'_> {
         Some((outage, crossed.reduce(if from < to { f64::min } else { f64::max })?))
     }
 
-    fn describe_outage(&self, outage: &Outage) -> String {
+    pub(super) fn describe_outage(&self, outage: &Outage) -> String {
         let name = |process: u32| self.name(process);
         let count = self.diagram.processes.len();
         // Isolating one process cuts 2 × (count − 1) directed links.

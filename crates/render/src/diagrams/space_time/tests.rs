@@ -92,6 +92,16 @@ fn a_lost_message_ends_on_its_cut_and_not_in_the_future() {
 }
 
 #[test]
+fn a_lost_message_without_a_cut_ends_next_to_its_receiver() {
+    let mut diagram = five_events();
+    diagram.messages[0] = Message { receiver: 2, to: None, lost: true, ..diagram.messages[0].clone() };
+    let index = diagram.index();
+    let plot = plot(&diagram, &index, &[0.0, 100.0, 200.0], &[false; 3]);
+    let end = plot.route(&wide(), &diagram.messages[0]).unwrap().until;
+    assert!((150.0..200.0).contains(&end.y), "{end:?}");
+}
+
+#[test]
 fn lanes_follow_each_other_and_those_put_aside_come_last() {
     for upright in [false, true] {
         let viewport = Viewport { upright, ..wide() };

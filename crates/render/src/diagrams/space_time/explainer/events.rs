@@ -16,6 +16,7 @@ use crate::diagrams::space_time::{Class, Route, event_key};
 use crate::layout::reveal::Part;
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Style, fill, stroke};
+use crate::shapes::identity::Owner;
 use crate::shapes::rect::Rect;
 
 /// The distance from a line to the center of a bubble, in ems.
@@ -53,12 +54,26 @@ impl<'a> Painter<'a> {
         routes.filter(|(_, route)| !self.reveal.is_of_story() || route.from.x >= self.viewport.line_start()).collect()
     }
 
-    pub(super) fn draw_arrows(&mut self) {
+    /// Draws the messages, and returns a label for each that no shown event explains, such as one that a restart sends.
+    pub(super) fn draw_arrows(&mut self, events: &[u32]) -> Vec<Note> {
+        let is_shown = |event: u32| events.binary_search(&event).is_ok();
+        let mut notes = Vec::new();
         for (message, Route { from, mut until, expected }) in self.routes() {
+            let is_unexplained = !message.from.into_iter().chain(message.to).any(is_shown);
+            if is_unexplained && self.reveal.is_of_story() && !self.plot.is_faint(message) {
+                notes.push(Note {
+                    owner: Owner::default().child(&message.id),
+                    text: self.plot.diagram.renames.reword(&message.kind.replace('-', " ")),
+                    ink: Color::Mute,
+                    places: [0.5, 0.3, 0.7].map(|share| from.lerp(until, share)).into(),
+                });
+            }
+
             let width = if self.plot.is_faint(message) { 0.8 } else { self.em / 8.0 };
             if let Some(receipt) = message.to {
                 // The head must stay clear of the receipt's mark.
-                let radius_em = if self.stamp(receipt).is_empty() { DOT_EM } else { HEIGHT_EM / 2.0 };
+                let has_stamp = is_shown(receipt) && !self.stamp(receipt).is_empty();
+                let radius_em = if has_stamp { HEIGHT_EM / 2.0 } else { DOT_EM };
                 let share = ((radius_em * self.em - 3.0) / (until.y - from.y).abs()).min(0.5);
                 until = until.lerp(from, share);
             }
@@ -79,6 +94,7 @@ impl<'a> Painter<'a> {
                 out.push(d, Class::Expected.style());
             }
         }
+        notes
     }
 
     /// Draws the events that are in view, and returns the picture in words. Where room is short, the latest keep their texts.

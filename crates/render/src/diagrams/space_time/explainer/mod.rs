@@ -106,8 +106,9 @@ impl ExplainerDiagram {
         let events = painter.shown_events();
         painter.choose_window(&events);
         painter.draw_lines();
-        painter.draw_arrows();
-        let notes = painter.draw_annotations();
+        let arrow_notes = painter.draw_arrows(&events);
+        let mut notes = painter.draw_annotations();
+        notes.extend(arrow_notes);
         let lanes = painter.draw_headers();
         let description = painter.draw_events(&events, notes);
         let compared = painter.compared_events(command_times_us);

@@ -20,6 +20,8 @@ const GAP_EM: f64 = 0.8;
 const ARROW_EM: f64 = 2.0;
 /// The least distance along the time axis that a message covers in a packed picture, in ems.
 const SLANT_EM: f64 = 1.5;
+/// The length of a cut that no card follows, in ems.
+const FINAL_OUTAGE_EM: f64 = 5.0;
 
 /// How events are spread along horizontal lines.
 #[derive(Clone, Copy)]
@@ -104,6 +106,14 @@ impl Painter<'_> {
         offsets
     }
 
+    /// The room after the last card, for a cut that begins only then and lasts.
+    fn final_outage_room(&self, ranks: &[Vec<u32>]) -> f64 {
+        let last_us = ranks.iter().flatten().map(|&event| self.plot.event(event).time_us).max();
+        let outage = self.plot.diagram.outages.last();
+        let is_final = outage.is_some_and(|it| it.until_us.is_none() && Some(it.from_us) > last_us);
+        if is_final { FINAL_OUTAGE_EM * self.em } else { 0.0 }
+    }
+
     /// Lets time run to the right below `top`, if everything fits.
     pub(super) fn horizontal_grid(&self, size: Size, top: f64, spacing: Spacing) -> Option<Grid> {
         let ranks = self.ranks();
@@ -115,7 +125,7 @@ impl Painter<'_> {
         let tallest = card.height.max(badge.height);
         let pitch = card.width + GAP_EM * self.em;
         let offsets = self.offsets(&ranks, pitch, spacing);
-        let length = offsets.values().copied().fold(0.0, f64::max) + pitch;
+        let length = offsets.values().copied().fold(0.0, f64::max) + pitch + self.final_outage_room(&ranks);
         let stretch = (size.width - left - 3.0 * MARGIN) / length;
         let gaps = (processes.len().max(2) - 1) as f64;
         let gap = ((size.height - top - MARGIN - tallest) / gaps).min(tallest + 2.5 * ARROW_EM * self.em);
@@ -167,7 +177,7 @@ impl Painter<'_> {
                 spots.insert(event, Point::new(badges[&self.plot.event(event).process].center().x, y));
             }
         }
-        let size = Size::new(width, size.height.max((bottom + space).ceil()));
+        let size = Size::new(width, size.height.max((bottom + space + self.final_outage_room(&ranks)).ceil()));
         Grid { em: self.em, is_upright: true, size, card_room, badges, spots }
     }
 }

@@ -4,6 +4,7 @@
 
 mod card;
 mod grid;
+mod outages;
 
 use std::collections::BTreeMap;
 
@@ -80,11 +81,13 @@ pub(super) fn draw(
         }
     }
     painter.draw_downtimes(&grid, &boxes);
+    let outage_labels = painter.draw_outages(&grid, &boxes);
     if reveal.shows(Part::Messages) {
         for message in &plot.diagram.messages {
             painter.draw_message(message, complete, &grid, &boxes);
         }
     }
+    painter.out.figures.extend(outage_labels);
 
     let names: Vec<&str> = lanes.iter().map(|lane| headers[lane.process as usize].name.as_str()).collect();
     let mut sentences = vec![format!("Timelines of {}.", names.join(", "))];
