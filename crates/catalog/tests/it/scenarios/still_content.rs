@@ -165,7 +165,7 @@ fn a_clock_exercise_draws_a_cut_link() {
 
 #[test]
 fn a_refused_request_in_a_space_time_diagram_says_so() {
-    assert!(shows("true-time: Oslo, Tokyo\ncrash Oslo\nOslo read", "Read: refused"));
+    assert!(shows("true-time: Oslo, Tokyo\ncrash Oslo\nOslo read", "Snapshot read: refused"));
 }
 
 #[test]
