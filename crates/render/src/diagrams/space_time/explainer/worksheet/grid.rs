@@ -47,7 +47,8 @@ pub struct Grid {
 }
 
 impl Painter<'_> {
-    /// Groups the events into ranks, in order. Concurrent events that follow each other share a rank.
+    /// Groups the events into ranks, in order. Concurrent events that follow each other share a rank, unless a cut
+    /// begins or ends between them.
     fn ranks(&self) -> Vec<Vec<u32>> {
         let mut ranks: Vec<Vec<u32>> = Vec::new();
         for (index, event) in (0u32..).zip(&self.plot.diagram.events) {
@@ -57,7 +58,11 @@ impl Painter<'_> {
                 continue;
             }
             let precedes = |other: &u32| {
-                self.plot.event(*other).process == event.process || self.plot.index.causes(index).contains(other)
+                let earlier = self.plot.event(*other);
+                let mut changes_us = self.plot.diagram.outages.iter().flat_map(|it| [Some(it.from_us), it.until_us]);
+                earlier.process == event.process
+                    || self.plot.index.causes(index).contains(other)
+                    || changes_us.any(|it| it.is_some_and(|us| earlier.time_us < us && us <= event.time_us))
             };
             match ranks.last_mut() {
                 Some(rank) if !rank.iter().any(precedes) => rank.push(index),
