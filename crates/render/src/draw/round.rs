@@ -37,6 +37,8 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
         let (ground, ink) = marks::status_colors(kind);
         out.circle(center, radius, fill(ground).stroke(Color::Frame, 1.2));
         marks::status_icon(out, kind, center, 1.2 * radius, ink);
+    } else if kind.is_none() && is_capsule(node, name, seat) {
+        draw_capsule(out, name, renames, seat.body);
     } else {
         let ink = disc(out, node, center, radius, kind);
         draw_icon_or_name(out, node, name, renames, seat, ink);
@@ -112,6 +114,21 @@ fn disc(out: &mut Drawing, node: &Node, center: Point, radius: f64, status: Opti
 /// Whether a name is too long for its circle, and lies on a plate across the rim.
 pub fn has_plate(name: &str, body: Rect) -> bool {
     Font::SMALL.width(name) > TEXT_SHARE * body.width
+}
+
+/// Whether a node is a small, plain circle that its name's plate would mostly hide.
+fn is_capsule(node: &Node, name: &str, seat: &Seat) -> bool {
+    let is_small = node.small && seat.body.width < LABELED_DIAMETER_MIN;
+    let is_named = node.is_renamed || name != node.id && node.crowd.is_none();
+    is_small && is_named && !shows_icon(node, seat) && has_plate(name, seat.body)
+}
+
+/// Draws a circle that is stretched around its name.
+fn draw_capsule(out: &mut Drawing, name: &str, renames: &Renames, body: Rect) {
+    let name = Font::SMALL.shorten_name(name, renames, body.width + 2.0 * PLATE_OVERHANG);
+    let capsule = Rect::around(body.center(), Font::SMALL.width(&name) + 8.0, body.height);
+    out.rect(capsule, body.height / 2.0, fill(Color::Panel).stroke(Color::Frame, 1.5));
+    out.text(body.center(), &name, Font::SMALL, Anchor::Middle, Color::Ink);
 }
 
 /// Draws a name as large as its circle allows, or on a plate across the rim. Returns whether the label fits below it.
