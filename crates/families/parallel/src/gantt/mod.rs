@@ -1,3 +1,4 @@
 //! The history behind a Gantt chart, shared by the scenes of this family.
 
 pub mod common;
+pub mod pauses;

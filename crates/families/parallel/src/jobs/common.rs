@@ -11,6 +11,7 @@ use view::pane::{Block, Column, Item, Row, Table};
 
 use super::Note;
 use super::oracle::SLACK_US;
+use crate::gantt::pauses::Pauses;
 
 pub const RUN: OpInfo = op("run", "Run the job again", "Starts the job over.");
 
@@ -75,15 +76,23 @@ pub struct JobChart {
     pub busy: Level,
     /// The moment of the crash that has ended the job, in µs. The chart keeps the work up to it.
     crashed_us: Option<u64>,
+    pauses: Pauses,
 }
 
 impl JobChart {
     /// Creates a chart whose headline covers about `window_us`.
     pub fn new(window_us: u64) -> Self {
-        Self { start_us: 0, taken: LastN::new(), busy: Level::new(window_us / 6), crashed_us: None }
+        Self {
+            start_us: 0,
+            taken: LastN::new(),
+            busy: Level::new(window_us / 6),
+            crashed_us: None,
+            pauses: Pauses::default(),
+        }
     }
 
     pub fn observe<P: Protocol<Note = Note>>(&mut self, record: &Record<P>, world: &World<P>) {
+        self.pauses.observe(world, record.time_us);
         if !world.is_up(super::PROCESS) {
             self.crashed_us.get_or_insert(record.time_us);
         }
@@ -135,7 +144,10 @@ impl JobChart {
     }
 
     /// Puts lanes on an axis of at least `length_us` from the start of the job.
-    pub fn lanes(&self, lanes: Vec<Lane>, length_us: u64) -> Lanes {
+    pub fn lanes(&self, mut lanes: Vec<Lane>, length_us: u64) -> Lanes {
+        for lane in &mut lanes {
+            self.pauses.mark(super::PROCESS, lane);
+        }
         let end_us = self.taken.iter().map(|(it, _)| it.end_us).fold(self.start_us + length_us, u64::max);
         Lanes {
             window: (self.start_us, end_us),

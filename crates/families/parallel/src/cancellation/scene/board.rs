@@ -89,6 +89,9 @@ impl CancellationScene {
                 lane.spans = cut_at_checks(std::mem::take(&mut lane.spans), start_us, config.check_every_us);
             }
         }
+        for lane in &mut chart.lanes {
+            self.pauses.mark(PROCESS, lane);
+        }
         let max = start_us + width_us.min(MAX_WORK_MS * 1_000);
         chart.marker = Some(Marker {
             at: max.min(start_us + config.deadline_us),

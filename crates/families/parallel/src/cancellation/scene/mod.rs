@@ -13,6 +13,7 @@ use super::oracle::Request;
 use super::process::{Process, Task};
 use super::{Config, Note, Op, Outcome, PROCESS, words};
 use crate::gantt::common::Gantt;
+use crate::gantt::pauses::Pauses;
 use crate::jobs::oracle::notes;
 use board::{CANCEL, DEADLINE, HUE};
 
@@ -23,6 +24,7 @@ const SIGNAL_US: u64 = 40_000;
 pub(super) struct CancellationScene {
     /// Lane 0 is the request, and lane 1 is the first task.
     gantt: Gantt,
+    pauses: Pauses,
     /// The tasks as last seen, which a crash leaves on the stage.
     tasks: Vec<Task>,
     /// The tasks that have been seen to watch the context.
@@ -37,6 +39,7 @@ impl CancellationScene {
         let level = Level::new(PACE.window_us);
         Self {
             gantt: Gantt::default(),
+            pauses: Pauses::default(),
             tasks: Vec::new(),
             watchers: sim::Set::new(),
             signals: Vec::new(),
@@ -79,6 +82,7 @@ impl SceneModel<CancellationLab> for CancellationScene {
         if record.step == request.first_step {
             *self = Self::new();
         }
+        self.pauses.observe(world, now_us);
         self.running.set(now_us, request.metrics.running);
         self.wasted_ms.set(now_us, request.metrics.wasted_ms);
         let Some(process) = world.node(PROCESS) else { return self.gantt.end_all(now_us) };

@@ -116,6 +116,9 @@ impl FanScene {
                 }
             }
         }
+        for lane in &mut lanes.lanes {
+            self.pauses.mark(PROCESS, lane);
+        }
         Content::Lanes(lanes)
     }
 

@@ -13,6 +13,7 @@ use super::lab::{FanLab, PACE};
 use super::process::Process;
 use super::{Note, Op, PROCESS};
 use crate::gantt::common::Gantt;
+use crate::gantt::pauses::Pauses;
 use crate::jobs::oracle::notes;
 use board::{HUE, INPUT, LANES, OUTPUT};
 
@@ -28,6 +29,7 @@ const GLIDING_DELIVERIES: usize = 4;
 #[derive(Clone)]
 pub(super) struct FanScene {
     gantt: Gantt,
+    pauses: Pauses,
     moves: LastN<Move, 16>,
     /// The earliest time at which the next item may leave the input.
     input_free_us: u64,
@@ -42,6 +44,7 @@ impl FanScene {
     pub fn new() -> Self {
         Self {
             gantt: Gantt::default(),
+            pauses: Pauses::default(),
             moves: LastN::new(),
             input_free_us: 0,
             progress_us: 0,
@@ -78,6 +81,7 @@ impl FanScene {
 impl SceneModel<FanLab> for FanScene {
     fn observe(&mut self, record: &Record<Process>, LabContext { world, oracle, .. }: LabContext<'_, FanLab>) {
         let now_us = record.time_us;
+        self.pauses.observe(world, now_us);
         let Some(Process { job }) = world.node(PROCESS) else {
             self.held.set(now_us, 0);
             self.delivered.set(now_us, 0);

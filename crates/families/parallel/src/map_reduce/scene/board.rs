@@ -37,9 +37,11 @@ impl JobScene {
         let start_us = oracle.progress.started_us;
         let elapsed_us = self.duration_us.unwrap_or(world.time_us() - start_us);
         let length_us = (elapsed_us.max(self.previous_us.unwrap_or(0)) / AXIS_STEP_US + 1).max(2) * AXIS_STEP_US;
-        let lane = |worker: NodeId| Lane {
-            label: worker_name(worker, names),
-            spans: self.executions.iter().filter(|it| it.worker == worker).map(|it| self.span(it, context)).collect(),
+        let lane = |worker: NodeId| {
+            let spans = self.executions.iter().filter(|it| it.worker == worker).map(|it| self.span(it, context));
+            let mut lane = Lane { label: worker_name(worker, names), spans: spans.collect() };
+            self.pauses.mark(worker, &mut lane);
+            lane
         };
         let marker = |us| Marker { at: start_us + us, label: format!("Last job: {}", duration(us)), drag: None };
         let lanes = Lanes {

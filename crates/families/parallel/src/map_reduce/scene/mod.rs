@@ -20,6 +20,7 @@ use super::words::{grouped, key_text};
 use super::worker::{Phase, file_number};
 use super::workload::split_text;
 use super::{Attempt, Input, Job, Msg, Node, Note, STRAGGLER, Task};
+use crate::gantt::pauses::Pauses;
 
 type Context<'a> = LabContext<'a, MapReduceLab>;
 
@@ -52,6 +53,7 @@ pub(super) struct JobScene {
     /// The job's map output for each split.
     outputs: Rc<[Partitions]>,
     executions: LastN<Execution, 96>,
+    pauses: Pauses,
     /// The job's latest dead worker with map output, and the time at which it was declared dead.
     loss: Option<(NodeId, u64)>,
     /// The duration of the job, once it has finished, and that of the finished job before it.
@@ -104,6 +106,7 @@ impl JobScene {
             has_read_text: false,
             outputs: Rc::from([]),
             executions: LastN::new(),
+            pauses: Pauses::default(),
             loss: None,
             duration_us: None,
             previous_us: None,
@@ -210,6 +213,7 @@ impl SceneModel<MapReduceLab> for JobScene {
         if progress.job != self.job {
             self.start_job(progress.job, context);
         }
+        self.pauses.observe(world, time_us);
         self.duration_us = progress.finished_us.map(|end_us| end_us - progress.started_us);
         if let Some(node) = record.event.node() {
             self.follow_worker(node, world, time_us);

@@ -209,7 +209,10 @@ impl PipelineScene {
         // Once all workers have stopped, the chart stays where it is.
         let is_running = process.is_some_and(|process| process.runtime.next_timer_us().is_some());
         let now_us = if is_running { world.time_us() } else { self.completions.back().map_or(0, |it| it.at_us) };
-        let lanes = self.gantt.sliding(Worker::all().filter_map(label), now_us, WINDOW_US, oracle.job.started_us);
+        let mut lanes = self.gantt.sliding(Worker::all().filter_map(label), now_us, WINDOW_US, oracle.job.started_us);
+        for lane in &mut lanes.lanes {
+            self.pauses.mark(PROCESS, lane);
+        }
         vec![stages, BoardPart::new("", Content::Lanes(lanes)).on_new_row()]
     }
 }

@@ -12,6 +12,7 @@ use super::lab::{PACE, PipelineLab};
 use super::process::{Activity, Process};
 use super::{Config, Note, PROCESS, STAGES, Worker, words};
 use crate::gantt::common::Gantt;
+use crate::gantt::pauses::Pauses;
 use crate::jobs::oracle::notes;
 use board::{HUE, Located, RUN_AGAIN};
 
@@ -33,6 +34,7 @@ struct Completion {
 #[derive(Clone)]
 pub(super) struct PipelineScene {
     gantt: Gantt,
+    pauses: Pauses,
     /// The items in view, and their latest hand-overs.
     items: Vec<Located>,
     moves: LastN<Move, 8>,
@@ -52,6 +54,7 @@ impl PipelineScene {
     pub fn new() -> Self {
         Self {
             gantt: Gantt::default(),
+            pauses: Pauses::default(),
             items: Vec::new(),
             moves: LastN::new(),
             completions: LastN::new(),
@@ -115,6 +118,7 @@ impl SceneModel<PipelineLab> for PipelineScene {
         if notes(record).any(|note| note == Note::Started) {
             *self = Self::new();
         }
+        self.pauses.observe(world, now_us);
         let Some(process) = world.node(PROCESS) else {
             self.gantt.end_all(now_us);
             self.throughput.set(now_us, 0);
