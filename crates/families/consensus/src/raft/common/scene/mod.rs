@@ -143,7 +143,7 @@ impl RaftScene {
     }
 
     /// Returns the quorum of the newest leader's configuration. There is no single majority in a joint configuration,
-    /// or while the members disagree about the configuration.
+    /// or while a member has another configuration that could still win.
     fn quorum(&self, world: &World<Raft>) -> Option<Quorum> {
         let reference = self.leader.and_then(|leader| server(world, leader));
         let reference = reference
@@ -156,8 +156,10 @@ impl RaftScene {
             ("Enough to elect a leader", "Should not commit new writes")
         };
 
+        let index = reference.log.members_index();
+        let is_superseded = |member: &Server| member.log.members_index() < index && index <= reference.commit_index;
         let mut members = running_servers(world).filter(|(node, _)| reference.members().contains(node));
-        let is_agreed = members.all(|(_, member)| member.members() == reference.members());
+        let is_agreed = members.all(|(_, member)| member.members() == reference.members() || is_superseded(member));
         (is_agreed && !reference.log.members().is_joint())
             .then(|| Quorum::majority(voters, majority_text, minority_text))
     }
