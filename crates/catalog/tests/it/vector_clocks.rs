@@ -552,3 +552,18 @@ fn malformed_operations_are_rejected_and_valid_ones_round_trip() {
     assert!(sentences(&session).iter().any(|text| text == "n1 has nothing to reply to"));
     assert!(sentences(&session).iter().any(|text| text == "n1 does not send to itself"));
 }
+
+#[test]
+fn a_write_is_narrated_with_its_version_vector_and_its_event_clock() {
+    let write = |at_ms, node, value| request(at_ms, node, json!({"write": ["x", value]}));
+    let mut session = quiet("correct", &[], &json!([write(100, "n1", 1), write(200, "n2", 2)]));
+    session.seek(400_000);
+
+    let told = sentences(&session);
+    for sentence in [
+        "n2 receives n1’s x = 1: event clock {n1:1, n2:1}",
+        "n2 writes x = 2 in place of 1: version vector {n1:1, n2:1}, event clock {n1:1, n2:2}",
+    ] {
+        assert!(told.iter().any(|text| text == sentence), "{sentence}: {told:#?}");
+    }
+}

@@ -272,7 +272,25 @@ pub(super) fn describe(record: &Record<Process>, names: &Names) -> Narration {
     for note in record.notes() {
         add_effect(&mut clauses, note, record, names);
     }
-    clauses.finish(&vector_text(&stamp.vector, names))
+    clauses.finish(&clock_text(stamp, kind, record, names))
+}
+
+/// Formats an event's vector clock. A version vector counts only writes, so a step that changes a register names the
+/// kind of each vector.
+fn clock_text(stamp: &Stamp, kind: &EventKind, record: &Record<Process>, names: &Names) -> String {
+    let clock = vector_text(&stamp.vector, names);
+    let update = record.notes().find_map(|note| match note {
+        Note::Updated { update, .. } => Some(update),
+        _ => None,
+    });
+    let Some(update) = update else { return clock };
+
+    match (kind, &update.incoming[..]) {
+        (EventKind::Wrote { .. }, [version]) => {
+            format!("version vector {}, event clock {clock}", vector_text(&version.clock.ceiling(), names))
+        }
+        _ => format!("event clock {clock}"),
+    }
 }
 
 /// Narrates a step without an event.
