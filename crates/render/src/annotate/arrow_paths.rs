@@ -137,7 +137,7 @@ fn bend_around_others(
     for bend in BENDS.into_iter().flat_map(|bend| [bend, -bend]) {
         let bent = points.iter().enumerate().map(|(index, &point)| {
             let share = index as f64 / (points.len() - 1) as f64;
-            direction.step(point, 0.0, 4.0 * share * (1.0 - share) * bend)
+            direction.bend(point, share, bend)
         });
         if bent.clone().all(|point| is_clear(&point)) {
             *path = bent.collect();

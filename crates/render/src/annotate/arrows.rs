@@ -13,7 +13,7 @@ use crate::layout::Layout;
 use crate::layout::annotations::{Overlay, StepArrow, StillMarks};
 use crate::shapes::color::Color;
 use crate::shapes::direction::Direction;
-use crate::shapes::figure::{Drawing, Figure, fill, stroke};
+use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
 
 /// The least lengths of an arrow that are tried, until all labels have room.
@@ -144,11 +144,10 @@ fn draw_routed(
     overlay.replaced_links = routed.iter().map(|it| it.ends).collect();
     overlay.arrow_lines = routed.iter().map(|it| it.line.points.clone()).collect();
 
-    let texts: Vec<Rect> = draw::resting(stage, layout).iter().filter_map(Figure::text_box).collect();
     let mut out = Drawing::default();
-    for fault in faults.iter().filter(|fault| !routed.iter().any(|arrow| fault.joins(arrow.ends))) {
-        fault.draw(&mut out.scope(fault.ends), &texts);
-    }
+    let bare_faults: Vec<&FaultLine> =
+        faults.iter().filter(|fault| !routed.iter().any(|arrow| fault.joins(arrow.ends))).collect();
+    link_faults::draw_lines(&mut out, &bare_faults, stage, layout);
     for link in stage.links.iter().filter(|link| !link.up() && overlay.replaces(link) && stage.shows_link(link)) {
         // A cut keeps its mark, unless an arrow ends in a cross there. The arrows show which direction works.
         let is_lost_here =
@@ -157,7 +156,7 @@ fn draw_routed(
             draw::cut_mark(&mut out, stage, &Link { forward: false, backward: false, ..*link });
         }
     }
-    for fault in faults.iter().filter(|fault| !routed.iter().any(|arrow| fault.joins(arrow.ends))) {
+    for fault in &bare_faults {
         overlay.replaced_links.push(fault.ends);
         overlay.arrow_lines.push(fault.line.points.clone());
     }
@@ -173,8 +172,7 @@ fn draw_routed(
     space.taken.extend(routed.iter().filter_map(|it| Some(Rect::around(*it.line.points.last()?, 12.0, 12.0))));
     let plain_links = stage.links.iter().filter(|link| stage.shows_link(link) && !overlay.replaces(link));
     space.avoided.extend(plain_links.flat_map(|link| points_of(stage, link.a, link.b)));
-    let bare_faults = faults.iter().filter(|fault| !routed.iter().any(|arrow| fault.joins(arrow.ends)));
-    space.avoided.extend(bare_faults.flat_map(|fault| &fault.line.points));
+    space.avoided.extend(bare_faults.iter().flat_map(|fault| &fault.line.points));
     overlay.clear_count = draw_labels(&mut out, routed, &mut space, stage, layout);
     let mut are_faults_clear = true;
     for fault in faults {

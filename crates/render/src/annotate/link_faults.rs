@@ -5,9 +5,10 @@ use view::Stage;
 use super::arrow_paths::{Cover, PITCH, Paths, index_of, smoothed};
 use super::line_labels::{LINE_COST, LabelSpace, LabeledLine, MISLEADING_COST};
 use crate::draw;
+use crate::layout::Layout;
 use crate::layout::annotations::LinkFault;
 use crate::shapes::color::Color;
-use crate::shapes::figure::{Drawing, stroke};
+use crate::shapes::figure::{Drawing, Figure, stroke};
 use crate::shapes::rect::Rect;
 
 const AMBER_HUE: u32 = 1;
@@ -48,13 +49,24 @@ pub struct FaultLine {
     pub line: LabeledLine,
 }
 
+/// Draws the lines of faults that have no arrow.
+pub fn draw_lines(out: &mut Drawing, faults: &[&FaultLine], stage: &Stage, layout: &Layout) {
+    if faults.is_empty() {
+        return;
+    }
+    let texts: Vec<Rect> = draw::resting(stage, layout).iter().filter_map(Figure::text_box).collect();
+    for fault in faults {
+        fault.draw(&mut out.scope(fault.ends), &texts);
+    }
+}
+
 impl FaultLine {
     pub fn joins(&self, (a, b): (usize, usize)) -> bool {
         self.ends == (a.min(b), a.max(b))
     }
 
     /// The line is interrupted where it passes behind a node or one of the `texts`.
-    pub fn draw(&self, out: &mut Drawing, texts: &[Rect]) {
+    fn draw(&self, out: &mut Drawing, texts: &[Rect]) {
         let style = if self.is_cut { stroke(Color::Fault, 1.8).dotted() } else { stroke(Color::Hue(AMBER_HUE), 2.6) };
         let mut points = self.line.points.clone();
         points.retain(|&point| texts.iter().all(|text| !text.grown(2.0).contains(point)));

@@ -3,6 +3,7 @@
 use view::geometry::Point;
 
 use super::plan::{Plan, Seat};
+use crate::shapes::direction::Direction;
 
 /// The number of points at which a curve is tested.
 const SAMPLES: u32 = 64;
@@ -48,11 +49,10 @@ fn inward_sign(start: Point, end: Point, middle: Point) -> f64 {
 /// The points of a parabola between two nodes that lie outside both.
 fn curve(from: &Seat, to: &Seat, bend: f64) -> Vec<Point> {
     let (start, end) = (from.body.center(), to.body.center());
-    let chord = end - start;
-    let bend = bend / chord.length().max(1.0);
+    let direction = Direction::between(start, end);
     let point = |step: u32| {
         let share = f64::from(step) / f64::from(SAMPLES);
-        start.lerp(end, share) + Point::new(-chord.y, chord.x) * (4.0 * share * (1.0 - share) * bend)
+        direction.bend(start.lerp(end, share), share, bend)
     };
     (0..=SAMPLES).map(point).filter(|&point| from.distance(point) > 0.0 && to.distance(point) > 0.0).collect()
 }

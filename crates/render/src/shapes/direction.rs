@@ -17,4 +17,9 @@ impl Direction {
         let Self(unit) = self;
         from + unit * ahead + Point::new(-unit.y, unit.x) * right
     }
+
+    /// Moves the point at `share` of a line in this direction onto a parabola, whose middle lies `bend` to the right.
+    pub fn bend(self, point: Point, share: f64, bend: f64) -> Point {
+        self.step(point, 0.0, 4.0 * share * (1.0 - share) * bend)
+    }
 }

@@ -28,6 +28,7 @@ use lab::InputError;
 use render::layout::annotations::{Annotations, StillMarks};
 use render::layout::reveal::Reveal;
 use sim::Command;
+use view::Stage;
 use view::lens::sequence::{ARROWS_MAX, LIFELINES_MAX, Sequence};
 
 use crate::run::Run;
@@ -153,7 +154,7 @@ pub fn still_marks(session: &Session, step: &StillStep) -> StillMarks {
         repairs,
         blank_parts: render::annotate::blank_parts(&stage),
         blank_shelves: render::annotate::blank_shelves(&stage),
-        ..fault_marks(session, step)
+        ..fault_marks_on(&stage, session, step)
     }
 }
 
@@ -176,8 +177,12 @@ fn repairs(session: &Session, step: &StillStep) -> Vec<(String, String)> {
 /// Only the marks of slow, lossy and cut links.
 #[must_use]
 pub fn fault_marks(session: &Session, step: &StillStep) -> StillMarks {
+    fault_marks_on(&session.revealed_stage(), session, step)
+}
+
+fn fault_marks_on(stage: &Stage, session: &Session, step: &StillStep) -> StillMarks {
     StillMarks {
-        link_faults: link_faults::link_faults(session, &session.revealed_stage(), &step.pending_drops),
+        link_faults: link_faults::link_faults(session, stage, &step.pending_drops),
         general_loss: link_faults::general_loss(session),
         ..StillMarks::default()
     }
