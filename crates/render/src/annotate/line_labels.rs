@@ -46,12 +46,14 @@ pub struct LabeledLine {
 }
 
 impl LabeledLine {
-    /// The same line with a narrower label.
+    /// The same line with a narrower label. Each item of a list starts a row, which keeps a number with its unit.
     pub fn wrapped(&self) -> Self {
         const WIDTH: f64 = 80.0;
         let mut rows = Vec::new();
         for (text, ink) in &self.rows {
-            rows.extend(FONT.wrap(text, WIDTH).into_iter().map(|row| (row, *ink)));
+            for item in text.split(", ") {
+                rows.extend(FONT.wrap(item, WIDTH).into_iter().map(|row| (row, *ink)));
+            }
         }
         Self { points: self.points.clone(), rows }
     }

@@ -85,8 +85,12 @@ fn still(tour: &Tour) -> String {
 
 /// A network or a ring at a figure's size: its figures, the boxes of its nodes, and its annotations.
 pub fn draw_stage(session: &Session, width: f64) -> (Vec<Figure>, Vec<Rect>, Overlay) {
+    draw_stage_at(session, (width, 380.0))
+}
+
+pub fn draw_stage_at(session: &Session, (width, height): (f64, f64)) -> (Vec<Figure>, Vec<Rect>, Overlay) {
     let mut stage = session.revealed_stage();
-    let viewport = Viewport::figure(width, 380.0).for_reveal(session.reveal());
+    let viewport = Viewport::figure(width, height).for_reveal(session.reveal());
     let layout = match session.ask(&view::lens::ring::Query::default()) {
         Some(ring) if session.run_as_opened().entry.info.opening.picture == Picture::Ring => {
             RingArranger::default().arrange(&mut stage, ring, &Input::default(), session.reveal(), viewport)

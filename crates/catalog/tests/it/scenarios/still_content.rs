@@ -368,3 +368,50 @@ fn two_close_cursors_share_a_flag_with_their_offsets() {
 fn each_message_that_waits_for_delivery_by_hand_has_an_arrow() {
     assert_eq!(marks("raft: A, B, C, D, E\nby hand\ntime out A").arrows.len(), 4);
 }
+
+#[test]
+fn paused_time_is_not_drawn_as_work() {
+    for lab in ["cancellation", "pipeline", "fan-out-fan-in", "work-stealing", "amdahl"] {
+        assert!(shows(&format!("{lab}\nwait 100ms\npause Process\nwait 600ms"), "paused"), "{lab}");
+        assert!(!shows(&format!("{lab}\nwait 700ms"), "paused"), "{lab}");
+    }
+}
+
+#[test]
+fn a_committed_membership_change_has_its_quorum_although_a_member_has_missed_it() {
+    let story = format!("{ELECTED}show majority\nisolate C\nadd D\nwait 1s");
+    assert!(shows(&story, "3 of 4"));
+
+    let uncommitted = format!("{ELECTED}show majority\ncut A - B\ncut A - C\nadd D");
+    assert!(shows(&uncommitted, "changing"));
+}
+
+#[test]
+fn a_fault_label_without_room_wraps_between_its_items() {
+    let story = "gossip: A, B, C, D, E, F\nslow A - B 200ms\ndrop 30% of messages on A - B\n\
+                 slow A - C 100ms\ndrop 10% of messages on A - C";
+    assert!(shows(story, "200 ms") && shows(story, "30 % loss"));
+}
+
+#[test]
+fn a_partition_keeps_a_lone_gate_and_those_within_a_side() {
+    assert!(shows("circuit-breaker: Checkout, Payments\nsplit Checkout | Payments\nsend 8 requests", "open"));
+
+    let gate_count = |fault: &str| {
+        let (_, session) = play(&format!("service-mesh\n{fault}\nwait 1s"), None);
+        session.revealed_stage().scene.unwrap().wires.iter().filter(|wire| wire.gate.is_some()).count()
+    };
+    assert_eq!(gate_count("wait 1s"), 3);
+    assert_eq!(gate_count("isolate Instance 3"), 2);
+    assert_eq!(gate_count("isolate Caller"), 0);
+}
+
+#[test]
+fn an_arrow_in_a_mesh_bends_around_the_values_of_other_nodes() {
+    let (_, session) = play("gossip: A, B, C, D, E, F, G, H\nwrite x=1 to A", None);
+    let (figures, _, overlay) = super::annotations::draw_stage_at(&session, (800.0, 700.0));
+    let texts: Vec<_> = figures.iter().filter_map(Figure::text_box).collect();
+
+    assert!(overlay.arrow_lines.len() >= 7);
+    assert!(overlay.arrow_lines.iter().flatten().all(|&point| texts.iter().all(|text| !text.contains(point))));
+}
