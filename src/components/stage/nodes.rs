@@ -70,6 +70,12 @@ struct Outlines {
 }
 
 impl Outlines {
+    /// The machine of a one-machine lab has only a narrow strip beside the board.
+    fn of_machine(node: &Node) -> Self {
+        let [hit_area, focus, glow] = [4.0, 4.0, 6.0].map(|gap| outline_path(node, 0.0, gap));
+        Self { hit_area, focus, glow }
+    }
+
     fn of(node: &Node, status_height: f64) -> Self {
         let reach = shapes::reach(node) - shapes::radius(node);
         let is_card = matches!(node.outline, Some(Outline::Card(..)));
@@ -128,8 +134,13 @@ fn NodeView(index: usize) -> impl IntoView {
         let height = playground.with_layout(|stage, layout| Some(layout.status_height(stage.scene.as_ref()?, index)));
         height.flatten().unwrap_or_default()
     });
+    let is_one_machine = Memo::new(move |_| playground.is_one_machine());
     let outlines = Memo::new(move |_| {
-        node.with(|node| node.as_ref().map(|node| Outlines::of(node, status_height.get())).unwrap_or_default())
+        node.with(|node| match node {
+            Some(node) if is_one_machine.get() => Outlines::of_machine(node),
+            Some(node) => Outlines::of(node, status_height.get()),
+            None => Outlines::default(),
+        })
     });
     let outline = move |path: fn(&Outlines) -> &str| move || outlines.with(|all| path(all).to_owned());
     let place = Memo::new(move |_| {
@@ -157,7 +168,7 @@ fn NodeView(index: usize) -> impl IntoView {
     };
     let double_click = DoubleClick::new();
     let tours = use_router().tours();
-    let is_fixed = Memo::new(move |_| playground.is_one_machine() || playground.has_fixed_overlay());
+    let is_fixed = Memo::new(move |_| is_one_machine.get() || playground.has_fixed_overlay());
 
     let key = move |event: leptos::ev::KeyboardEvent| {
         let Some(node) = node.get_untracked() else { return };
