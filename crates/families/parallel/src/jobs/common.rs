@@ -11,7 +11,7 @@ use view::pane::{Block, Column, Item, Row, Table};
 
 use super::Note;
 use super::oracle::SLACK_US;
-use crate::gantt::pauses::Pauses;
+use crate::gantt::common::Pauses;
 
 pub const RUN: OpInfo = op("run", "Run the job again", "Starts the job over.");
 

@@ -12,8 +12,7 @@ use super::lab::{CancellationLab, PACE};
 use super::oracle::Request;
 use super::process::{Process, Task};
 use super::{Config, Note, Op, Outcome, PROCESS, words};
-use crate::gantt::common::Gantt;
-use crate::gantt::pauses::Pauses;
+use crate::gantt::common::{Gantt, Pauses};
 use crate::jobs::oracle::notes;
 use board::{CANCEL, DEADLINE, HUE};
 

@@ -12,8 +12,7 @@ use super::job::Job;
 use super::lab::{FanLab, PACE};
 use super::process::Process;
 use super::{Note, Op, PROCESS};
-use crate::gantt::common::Gantt;
-use crate::gantt::pauses::Pauses;
+use crate::gantt::common::{Gantt, Pauses};
 use crate::jobs::oracle::notes;
 use board::{HUE, INPUT, LANES, OUTPUT};
 

@@ -20,7 +20,7 @@ use super::words::{grouped, key_text};
 use super::worker::{Phase, file_number};
 use super::workload::split_text;
 use super::{Attempt, Input, Job, Msg, Node, Note, STRAGGLER, Task};
-use crate::gantt::pauses::Pauses;
+use crate::gantt::common::Pauses;
 
 type Context<'a> = LabContext<'a, MapReduceLab>;
 

@@ -11,8 +11,7 @@ use lab::prelude::*;
 use super::lab::{PACE, PipelineLab};
 use super::process::{Activity, Process};
 use super::{Config, Note, PROCESS, STAGES, Worker, words};
-use crate::gantt::common::Gantt;
-use crate::gantt::pauses::Pauses;
+use crate::gantt::common::{Gantt, Pauses};
 use crate::jobs::oracle::notes;
 use board::{HUE, Located, RUN_AGAIN};
 

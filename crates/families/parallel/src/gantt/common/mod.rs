@@ -1,8 +1,12 @@
 //! A bounded history of spans per lane, for a scene's [`Lanes`].
 
+mod pauses;
+
 use std::collections::VecDeque;
 
 use view::scene::{Lane, Lanes, Span, SpanState};
+
+pub use pauses::Pauses;
 
 /// The number of spans that a lane keeps. Older ones are forgotten.
 const MAX_SPANS: usize = 128;
