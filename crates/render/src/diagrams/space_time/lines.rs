@@ -165,13 +165,15 @@ impl Plot<'_> {
     }
 }
 
-/// The sides of a partition, apart from the largest. There are none if an outage is not a partition.
+/// The sides of a partition, apart from the largest. There are none if an outage is not a partition, or if it has three or
+/// more sides and none is the largest.
 fn cut_off_sides(outage: &Outage, process_count: u32) -> Vec<Vec<u32>> {
     let reached_by = |from: u32| (0..process_count).filter(|&to| !outage.cuts(from, to)).collect::<Vec<_>>();
     let mut sides: Vec<Vec<u32>> = (0..process_count).map(reached_by).collect();
     sides.sort_by(|a, b| a.len().cmp(&b.len()).then(a.cmp(b)));
     sides.dedup();
-    if sides.concat().len() != process_count as usize {
+    let is_tied = matches!(&sides[..], [_, .., second, largest] if second.len() == largest.len());
+    if sides.concat().len() != process_count as usize || is_tied {
         return Vec::new();
     }
     sides.pop();
@@ -192,6 +194,11 @@ mod tests {
     fn a_partition_cuts_off_all_sides_but_the_largest() {
         assert_eq!(cut_off(&[(0, 3), (1, 3), (2, 3)]), [[3]]);
         assert_eq!(cut_off(&[(0, 1), (0, 2), (0, 3), (1, 2), (1, 3)]), [[0], [1]]);
+    }
+
+    #[test]
+    fn no_side_is_singled_out_if_all_processes_are_alone() {
+        assert!(cut_off(&[(0, 1), (0, 2), (0, 3), (1, 2), (1, 3), (2, 3)]).is_empty());
     }
 
     #[test]
