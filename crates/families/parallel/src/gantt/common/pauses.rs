@@ -1,7 +1,6 @@
 //! The periods in which machines were paused, so that a chart does not draw them as work.
 
-use std::collections::VecDeque;
-
+use algorithms::bounded::LastN;
 use sim::{NodeId, Protocol, World};
 use view::scene::{Lane, Span, SpanState};
 
@@ -19,7 +18,7 @@ struct Pause {
 
 /// The latest pauses, oldest first.
 #[derive(Clone, Debug, Default)]
-pub struct Pauses(VecDeque<Pause>);
+pub struct Pauses(LastN<Pause, MAX_PAUSES>);
 
 impl Pauses {
     /// Call this after every step.
@@ -28,12 +27,7 @@ impl Pauses {
             let open = self.0.iter_mut().find(|pause| pause.node == node && pause.until_us == OPEN);
             match (open, world.is_paused(node)) {
                 (Some(pause), false) => pause.until_us = now_us,
-                (None, true) => {
-                    if self.0.len() == MAX_PAUSES {
-                        self.0.pop_front();
-                    }
-                    self.0.push_back(Pause { node, from_us: now_us, until_us: OPEN });
-                }
+                (None, true) => _ = self.0.push(Pause { node, from_us: now_us, until_us: OPEN }),
                 _ => {}
             }
         }
@@ -52,7 +46,8 @@ impl Pause {
         let actual = || lane.spans.iter().filter(|span| span.state != SpanState::Next);
         let first_us = actual().map(|span| span.from).min().unwrap_or(OPEN);
         let last_us = actual().map(|span| if span.running { OPEN } else { span.until }).max().unwrap_or(0);
-        let (from, until) = (self.from_us.max(first_us), self.until_us.min(last_us));
+        let from = self.from_us.max(first_us);
+        let until = self.until_us.min(last_us);
         if from >= until {
             return;
         }
