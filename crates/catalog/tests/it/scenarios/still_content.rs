@@ -415,3 +415,10 @@ fn an_arrow_in_a_mesh_bends_around_the_values_of_other_nodes() {
     assert!(overlay.arrow_lines.len() >= 7);
     assert!(overlay.arrow_lines.iter().flatten().all(|&point| texts.iter().all(|text| !text.contains(point))));
 }
+
+#[test]
+fn no_worker_is_busy_during_a_pause() {
+    let paused = "amdahl\nwait 100ms\npause Process";
+    assert!(shows("amdahl\nwait 100ms", "4 of 4"));
+    assert!(shows(paused, "0 of 4"));
+}

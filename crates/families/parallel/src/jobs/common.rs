@@ -108,8 +108,10 @@ impl JobChart {
                 Note::Stopped(_) | Note::Slowed | Note::Done => {}
             }
         }
-        let running = self.taken.iter().filter(|(_, has_ended)| !has_ended && self.crashed_us.is_none());
-        self.busy.set(record.time_us, running.count() as u64);
+
+        let is_stopped = self.crashed_us.is_some() || world.is_paused(super::PROCESS);
+        let busy = if is_stopped { 0 } else { self.taken.iter().filter(|(_, has_ended)| !has_ended).count() };
+        self.busy.set(record.time_us, busy as u64);
     }
 
     /// Returns a worker's lane. `look` gives a task's text, hue and state.
