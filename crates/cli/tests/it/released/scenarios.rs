@@ -43,7 +43,7 @@ fn record_missing_runs() {
 #[test]
 fn the_run_of_every_released_scenario_opens_and_replays() {
     let pins = read();
-    assert!(pins.len() >= 969);
+    assert!(pins.len() >= 990);
 
     pins.par_iter().for_each(|pin| {
         let run = Run::from_json(catalog::catalog(), &pin["run"]).unwrap_or_else(|error| panic!("{pin}: {error}"));
