@@ -199,7 +199,7 @@ pub use crate::cmd::{self, LabCommand, Reaction};
 pub use crate::commands::ops::{self, ArgInfo, NUMBER_MAX, OpInfo, key, node, nodes, op, text};
 pub use crate::definition::helpers::{
     DISK_SYNC, LATENCY, before_first, bug, clipped, correct, cost, hue, hues, latencies, live, quantity, range,
-    running_row, servers, shortened, stage_index,
+    running_row, servers, shortened, signed, stage_index,
 };
 pub use crate::definition::history_pane::{self, HISTORY};
 pub use crate::definition::link::LinkContext;

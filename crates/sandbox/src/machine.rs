@@ -164,8 +164,8 @@ impl Machine {
         Ok(machine.clone())
     }
 
-    /// Runs an event and the promise jobs that follow from it. `now_us` is the time for `Date`.
-    pub fn handle(&mut self, event: Event<'_>, fuel: u32, now_us: u64) -> Output {
+    /// Runs an event and the promise jobs that follow from it. `now_us` is the time for `Date`, and at least minus one day.
+    pub fn handle(&mut self, event: Event<'_>, fuel: u32, now_us: i64) -> Output {
         let operation = if matches!(event, Event::Boot(_)) { Operation::Boot } else { Operation::Event };
         self.run(operation, &event.to_line(), fuel, now_us)
     }
@@ -178,7 +178,7 @@ impl Machine {
         (blocks.len() - shared) * BLOCK_BYTES + size_of_val(&**blocks)
     }
 
-    fn run(&mut self, operation: Operation, input: &str, fuel: u32, now_us: u64) -> Output {
+    fn run(&mut self, operation: Operation, input: &str, fuel: u32, now_us: i64) -> Output {
         self.has_changed.set(true);
         let instance = &mut **self.instance.get_or_insert_with(|| restore(&self.blocks.borrow()));
         let length = input.len() as u32;

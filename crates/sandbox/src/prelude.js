@@ -25,6 +25,15 @@
   /** @type {() => unknown} */
   let view = () => null;
 
+  // A node's clock can be behind the start of the run. The module's clock is unsigned, so `glue.wat` runs it a day ahead.
+  const moduleNow = Date.now;
+  const now = () => moduleNow() - 86_400_000;
+  Date.now = now;
+  globalThis.Date = Date.prototype.constructor = new Proxy(Date, {
+    construct: (target, args, newTarget) => Reflect.construct(target, args.length > 0 ? args : [now()], newTarget),
+    apply: (target) => String(new target(now())),
+  });
+
   class RpcError extends Error {
     /** @param {number} code @param {string} [text] */
     constructor(code, text = "") {

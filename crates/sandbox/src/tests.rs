@@ -59,6 +59,13 @@ fn a_clone_continues_a_suspended_function_on_its_own() {
 }
 
 #[test]
+fn a_clock_that_is_behind_the_start_of_the_run_gives_negative_dates() {
+    let script = "setTimeout(() => console.log(Date.now(), +new Date(), +new Date(7), new Date() instanceof Date), 1)";
+    let output = boot(script).0.handle(Event::Timer(1), FUEL, -5_000_000);
+    assert_eq!(output.effects().last(), Some(Effect::Log("-5000 -5000 7 true".into())));
+}
+
+#[test]
 fn a_script_sees_only_the_node_api_and_simulated_time() {
     let names = "fetch XMLHttpRequest WebAssembly require process window self importScripts postMessage std os";
     assert_eq!(logged(&format!("console.log('{names}'.split(' ').filter((name) => name in globalThis))")), "[]");

@@ -6,6 +6,7 @@
 use std::collections::VecDeque;
 
 use algorithms::clocks::{Hybrid, HybridClock, Order};
+use sim::clock::{WALL_AT_START_US, since_start_us};
 use view::lens::comparison::{Accuracy, Clock, ClockVerdict, ComparedEvent, Comparison, Component};
 use view::lens::space_time::{Event, Relation, SpaceTime, Stamp, reading_ms};
 
@@ -81,7 +82,7 @@ fn derive_stamps(diagram: &SpaceTime, pair: [u32; 2]) -> [Stamp; 2] {
             wall_us: diagram.events[number as usize].stamp.wall_us,
             lamport: Some(u64::from(lamport[number as usize]) + 1),
             vector: vector.collect(),
-            hybrid: hybrid.get(number as usize).map(|reading| (reading.wall_us as i64, reading.count)),
+            hybrid: hybrid.get(number as usize).map(|reading| (since_start_us(reading.wall_us), reading.count)),
         }
     })
 }
@@ -96,7 +97,7 @@ fn hybrid_readings(diagram: &SpaceTime) -> Vec<Hybrid> {
     }
     let mut readings: Vec<Hybrid> = Vec::with_capacity(diagram.events.len());
     for (event, sent) in diagram.events.iter().zip(sent) {
-        let wall_us = event.stamp.wall_us.unwrap_or(0).max(0).unsigned_abs();
+        let wall_us = WALL_AT_START_US.saturating_add_signed(event.stamp.wall_us.unwrap_or(0));
         let attached = sent.and_then(|from| readings.get(from as usize)).copied();
         let reading = match (clocks.get_mut(event.process as usize), attached) {
             (Some(clock), Some(attached)) => clock.receive(attached, wall_us),

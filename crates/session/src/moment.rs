@@ -151,7 +151,7 @@ pub(crate) fn moment(record: PlainRecord, names: &Names, info: &LabInfo, forgets
     let annotation = if is_refused { None } else { annotation };
     let weight = if is_refused { weight.max(Weight::Event) } else { weight };
     let text = statement.text();
-    let stamp = stamp.unwrap_or(Stamp { wall_us: wall_us.map(|us| us as i64), ..Stamp::default() });
+    let stamp = stamp.unwrap_or(Stamp { wall_us, ..Stamp::default() });
     let to_event = |part: Narration| {
         Some(Event {
             process: process?,

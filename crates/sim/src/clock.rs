@@ -7,7 +7,18 @@
 /// Largest drift that is accepted, in parts per million: a clock at half or one and a half speed.
 pub const DRIFT_PPM_MAX: i32 = 500_000;
 
+/// A correct wall clock's reading at the start of a run, in µs since 1970: 2025-01-01T00:00:00Z.
+///
+/// A clock that is behind from the start therefore reads less than this, and keeps running.
+pub const WALL_AT_START_US: u64 = 1_735_689_600_000_000;
+
 const MILLION: u64 = 1_000_000;
+
+/// Converts a wall reading to µs since the start of the run. The result is negative for a clock that is far enough behind.
+#[must_use]
+pub const fn since_start_us(wall_us: u64) -> i64 {
+    wall_us.wrapping_sub(WALL_AT_START_US).cast_signed()
+}
 
 /// The clock of one node.
 ///
@@ -18,7 +29,7 @@ const MILLION: u64 = 1_000_000;
 /// let mut clock = sim::clock::Clock::default();
 /// clock.adjust(0, 500, 100_000); // 500 µs ahead and 10 % fast
 /// assert_eq!(clock.monotonic_us(1_000), 1_100);
-/// assert_eq!(clock.wall_us(1_000), 1_600);
+/// assert_eq!(clock.wall_us(1_000), sim::clock::WALL_AT_START_US + 1_600);
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Clock {
@@ -54,13 +65,13 @@ impl Clock {
         self.anchor_monotonic_us + scale(elapsed_us, self.rate(), MILLION)
     }
 
-    /// Returns the wall reading at the true time `now_us`, not below zero.
+    /// Returns the wall reading at the true time `now_us`, in µs since 1970. See [`WALL_AT_START_US`].
     #[must_use]
     pub fn wall_us(&self, now_us: u64) -> u64 {
-        self.monotonic_us(now_us).saturating_add_signed(self.offset_us)
+        WALL_AT_START_US.saturating_add_signed(self.signed_wall_us(now_us))
     }
 
-    /// Returns the wall reading at the true time `now_us`. It is negative if the clock was set back past zero.
+    /// Like [`wall_us`](Self::wall_us), but counts from the start of the run, so it may be negative.
     #[must_use]
     pub fn signed_wall_us(&self, now_us: u64) -> i64 {
         self.offset_us.saturating_add_unsigned(self.monotonic_us(now_us))
@@ -163,7 +174,7 @@ mod tests {
 
         clock.adjust(2_000_000, -50, -10_000);
         assert_eq!(clock.monotonic_us(2_000_000), 2_010_000);
-        assert_eq!(clock.wall_us(2_000_000), 2_009_950);
+        assert_eq!(clock.wall_us(2_000_000), WALL_AT_START_US + 2_009_950);
         assert_eq!(clock.monotonic_us(3_000_000), 3_000_000);
     }
 
@@ -182,10 +193,12 @@ mod tests {
     }
 
     #[test]
-    fn a_wall_clock_set_back_past_zero_reads_zero() {
+    fn a_wall_clock_that_is_behind_from_the_start_keeps_running() {
         let mut clock = Clock::default();
         clock.adjust(0, -1_000, 0);
-        assert_eq!(clock.wall_us(400), 0);
-        assert_eq!(clock.wall_us(1_500), 500);
+        for (now_us, reading_us) in [(0, -1_000), (400, -600), (1_500, 500)] {
+            assert_eq!(since_start_us(clock.wall_us(now_us)), reading_us);
+            assert_eq!(clock.signed_wall_us(now_us), reading_us);
+        }
     }
 }

@@ -319,14 +319,14 @@ impl<'a, P: Protocol> Fx<'a, P> {
         self.monotonic_us
     }
 
-    /// Returns this node's wall clock, in µs. It drifts, and a command can set its offset. A negative reading is
-    /// clamped to 0.
+    /// Returns this node's wall clock, in µs since 1970. It drifts, and a command can set its offset. A correct one reads
+    /// [`WALL_AT_START_US`](crate::clock::WALL_AT_START_US) at the start of the run.
     #[must_use]
     pub const fn wall_us(&self) -> u64 {
-        if self.wall_us < 0 { 0 } else { self.wall_us.unsigned_abs() }
+        crate::clock::WALL_AT_START_US.saturating_add_signed(self.wall_us)
     }
 
-    /// Like [`wall_us`](Self::wall_us), but a negative reading is not clamped.
+    /// Like [`wall_us`](Self::wall_us), but counts from the start of the run, so it may be negative.
     #[must_use]
     pub const fn signed_wall_us(&self) -> i64 {
         self.wall_us

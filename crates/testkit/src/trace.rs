@@ -44,7 +44,7 @@ impl<L: Lab> Trace<L> {
     pub fn step(&mut self, event: Event<L::Protocol>, outcomes: Vec<Outcome<L::Protocol>>) -> &mut Self {
         self.step += 1;
         let time_us = self.time_us();
-        let wall_us = event.node().map(|_| time_us);
+        let wall_us = event.node().map(|_| sim::clock::WALL_AT_START_US + time_us);
         self.trial.observe(&Record { step: self.step, time_us, wall_us, cause: None, event, outcomes });
         self
     }

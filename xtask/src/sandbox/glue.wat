@@ -75,8 +75,10 @@
   (call $qjs_free_value (local.get $promise))
   (call $qjs_free_value (local.get $reason)))
 
+;; WASI's time is unsigned, so it runs a day ahead of the node's clock. `prelude.js` subtracts that again.
 (func $clock_time_get (param $clock i32) (param $precision i64) (param $result i32) (result i32)
-  (i64.store (local.get $result) (i64.mul (i64.trunc_f64_u (global.get $now_us)) (i64.const 1000)))
+  (i64.store (local.get $result)
+    (i64.mul (i64.add (i64.trunc_f64_s (global.get $now_us)) (i64.const 86400000000)) (i64.const 1000)))
   (i32.const 0))
 
 ;; Calls the function that `prelude.js` evaluates to. That file lists the kinds.

@@ -201,14 +201,3 @@ fn work_on_hold_names_the_fault() {
         assert!(text.starts_with(start) && text.ends_with(": n1 is down"), "{text}");
     }
 }
-
-#[test]
-fn the_story_says_when_a_clock_is_set_before_its_epoch() {
-    for (lab, back_s, stops) in [("multi-leader", 5, true), ("clocks", 5, false), ("clocks", 105, true)] {
-        let mut session = seeded(lab, 1);
-        let node = session.state().nodes[0].id.clone();
-        apply_after_ms(&mut session, 1_000, &json!({"do": "clock", "node": node, "offset_us": back_s * -1_000_000}));
-        let text = session.sentence(session.step_count()).unwrap().text;
-        assert_eq!(text.ends_with("stands still for 4 s"), stops, "{text}");
-    }
-}

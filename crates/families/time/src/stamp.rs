@@ -3,16 +3,8 @@
 use algorithms::clocks::{Hybrid, LamportClock, VectorClock};
 use sim::{Fx, NodeId, Protocol};
 
-/// The wall-clock time at the start of a run. It keeps slow clocks from going negative.
-pub const WALL_AT_START_US: u64 = 100_000_000;
-
 /// A process id is its machine's id, plus this stride for each restart of that machine.
 pub const INCARNATION_STRIDE: u32 = 4_096;
-
-/// Converts a wall-clock reading to µs since the start of the run. A slow clock starts below zero.
-pub const fn since_start_us(wall_us: u64) -> i64 {
-    wall_us as i64 - WALL_AT_START_US as i64
-}
 
 /// Returns the id of the booting process.
 ///

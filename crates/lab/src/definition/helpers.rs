@@ -117,6 +117,13 @@ pub fn quantity<N: Display + PartialEq + From<u8>>(number: N, noun: &str) -> Str
     format!("{number} {noun}{}", if number == N::from(1) { "" } else { "s" })
 }
 
+/// Formats a number that may be negative, such as a slow clock's reading, given the format of its magnitude.
+#[must_use]
+pub fn signed(number: i64, format: fn(u64) -> String) -> String {
+    let sign = if number < 0 { "−" } else { "" };
+    format!("{sign}{}", format(number.unsigned_abs()))
+}
+
 /// Truncates a text to `chars_max` characters, including the ellipsis.
 #[must_use]
 pub fn clipped(text: &str, chars_max: usize) -> String {

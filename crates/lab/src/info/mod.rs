@@ -161,8 +161,6 @@ pub struct Capabilities {
     pub forgets_on_restart: bool,
     /// Whether its bugs run the correct protocol outside that protocol's assumptions. The correct variant fails in the same run.
     pub bugs_break_assumptions: bool,
-    /// The wall clocks' reading at the start of a run, in µs. Readings are unsigned, so this limits how far back a clock can be set.
-    pub wall_at_start_us: u64,
     /// The time at which a replay of a recorded test ends, in µs. It is 0 in a simulation.
     pub recorded_until_us: u64,
 }
@@ -179,7 +177,6 @@ impl Capabilities {
         background_work: None,
         forgets_on_restart: false,
         bugs_break_assumptions: false,
-        wall_at_start_us: 0,
         recorded_until_us: 0,
     };
 }

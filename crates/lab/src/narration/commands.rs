@@ -31,16 +31,6 @@ pub(crate) fn common(
     }
 }
 
-/// Adds the effect of a command that sets a wall clock back past its earliest reading.
-pub(crate) fn with_stopped_clock(narration: Narration, event: &PlainEvent, time_us: u64, info: &LabInfo) -> Narration {
-    let PlainEvent::Command(Command::Clock { offset_us: offset_us @ ..0, .. }) = *event else { return narration };
-    match offset_us.unsigned_abs().saturating_sub(info.capabilities.wall_at_start_us + time_us) {
-        0 => narration,
-        stopped_us => narration
-            .because(format!("that is before its epoch, so it stands still for {}", view::duration(stopped_us))),
-    }
-}
-
 /// Narrates a command. Requests are left to the lab.
 #[warn(clippy::wildcard_enum_match_arm)]
 fn command(command: &Command<Value>, outcomes: &[PlainOutcome], names: &Names, info: &LabInfo) -> Option<Narration> {

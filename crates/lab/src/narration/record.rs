@@ -54,8 +54,8 @@ pub enum PlainOutcome {
 pub struct PlainRecord {
     pub step: u64,
     pub time_us: u64,
-    /// The wall clock reading of the step's node, in µs.
-    pub wall_us: Option<u64>,
+    /// The wall clock reading of the step's node, in µs since the start of the run.
+    pub wall_us: Option<i64>,
     /// The step that caused it.
     pub cause: Option<u64>,
     pub event: PlainEvent,

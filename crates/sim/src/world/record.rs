@@ -117,7 +117,7 @@ pub struct Record<P: Protocol> {
     pub step: u64,
     /// Simulated time, in µs.
     pub time_us: u64,
-    /// The wall clock of the event's node in µs, or `None` if the event has no node.
+    /// The wall clock of the event's node in µs since 1970, or `None` if the event has no node.
     pub wall_us: Option<u64>,
     /// The step that sent the message, set the timer or issued the write. Boots and commands have
     /// no cause inside the run.

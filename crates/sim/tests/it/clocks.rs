@@ -1,5 +1,6 @@
 //! Clocks: drift moves timers, an offset does not, and the monotonic clock never jumps.
 
+use sim::clock::WALL_AT_START_US;
 use sim::{Command, Stamped};
 
 use crate::toy::{N1, Note, Op, at, quiet, request};
@@ -60,7 +61,8 @@ fn an_offset_shifts_the_wall_clock_but_not_the_monotonic_clock() {
     let run = quiet()
         .run(&[read(1_000), clock(2_000, -500, 0), read(2_000), clock(3_000, 900, 100_000), read(13_000)], 20_000);
     let readings: Vec<_> = run.notes().into_iter().map(|(_, _, note)| note).collect();
-    let reading = |monotonic_us, wall_us| Note::Clock { monotonic_us, wall_us };
+    let reading =
+        |monotonic_us, since_start_us| Note::Clock { monotonic_us, wall_us: WALL_AT_START_US + since_start_us };
     assert_eq!(readings, [reading(1_000, 1_000), reading(2_000, 1_500), reading(14_000, 14_900)]);
 }
 

@@ -38,18 +38,18 @@ pub(super) const TRANSITIONS: [(State, Op, State); 3] = [
 pub(super) struct Machine {
     pub state: State,
     /// The time of the last transition.
-    pub since_ms: u64,
+    pub since_ms: i64,
     /// The total time in STARTED, up to the last stop.
-    pub ran_ms: u64,
+    pub ran_ms: i64,
 }
 
 impl Machine {
-    pub fn apply(&mut self, op: Op, time_ms: u64) {
+    pub fn apply(&mut self, op: Op, time_ms: i64) {
         let Some(&(.., next)) = TRANSITIONS.iter().find(|&&(from, on, _)| (from, on) == (self.state, op)) else {
             return;
         };
         if self.state == State::Started {
-            self.ran_ms = self.ran_ms.saturating_add(time_ms.saturating_sub(self.since_ms));
+            self.ran_ms = self.ran_ms.saturating_add((time_ms - self.since_ms).max(0));
         }
         (self.state, self.since_ms) = (next, time_ms);
     }

@@ -66,7 +66,7 @@ struct Input {
     serial: Serial,
     op: Op,
     /// The origin's wall clock, read once.
-    time_ms: u64,
+    time_ms: i64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
@@ -107,7 +107,7 @@ enum Note {
     },
     ReadClock {
         op: Op,
-        time_ms: u64,
+        time_ms: i64,
     },
     /// The replica's state after exactly the entries up to this index.
     Reached(u64, Machine),

@@ -26,7 +26,7 @@ impl Replica {
     pub fn enqueue(&mut self, op: Op, fx: &mut Fx<'_, Node>) {
         self.taken += 1;
         let serial = (fx.incarnation(), self.taken);
-        self.pending.push(Input { origin: fx.me(), serial, op, time_ms: fx.wall_us() / 1_000 });
+        self.pending.push(Input { origin: fx.me(), serial, op, time_ms: fx.signed_wall_us().div_euclid(1_000) });
         fx.note(Note::Submitted(op));
         if self.pending.len() == 1 {
             self.submit(fx);
@@ -45,7 +45,7 @@ impl Replica {
 
     fn apply(&mut self, input: Input, fx: &mut Fx<'_, Node>) {
         let reads_clock = fx.config().local_clock || bug!(fx, reads_the_clock);
-        let time_ms = if reads_clock { fx.wall_us() / 1_000 } else { input.time_ms };
+        let time_ms = if reads_clock { fx.signed_wall_us().div_euclid(1_000) } else { input.time_ms };
         let from = self.machine.state;
         self.machine.apply(input.op, time_ms);
         let to = self.machine.state;

@@ -98,8 +98,8 @@ fn written<T>(look: LabContext<'_, CrdtLab>, register: impl Fn(&State) -> &LwwRe
     let cells = |replica: &Replica| {
         let stamp = register(&replica.state).stamp;
         let differs = running(look).any(|other| register(&other.state).stamp != stamp);
-        let at =
-            format!("{}.{:03} ms by {}", stamp.time_us / 1_000, stamp.time_us % 1_000, look.names.short(stamp.node));
+        let time = signed(sim::clock::since_start_us(stamp.time_us), |us| format!("{}.{:03}", us / 1_000, us % 1_000));
+        let at = format!("{time} ms by {}", look.names.short(stamp.node));
         vec![vec![dashed_if(if stamp.time_us > 0 { at } else { "never".into() }, differs)]]
     };
     vec![table(look, vec![Column::of_words("Timestamp")], cells)]

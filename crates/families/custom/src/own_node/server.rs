@@ -30,7 +30,7 @@ pub(super) struct Server {
     /// The fuel that the latest event took.
     pub fuel_used: u32,
     /// The time of the latest event.
-    wall_us: u64,
+    wall_us: i64,
     /// Whether the latest event has sent a message.
     has_sent: bool,
     timers: Set<u32>,
@@ -116,9 +116,9 @@ impl Server {
     }
 
     fn run(&mut self, event: Event<'_>, fuel: u64, fx: &mut Fx<'_, Node>) {
-        (self.fuel_used, self.has_sent, self.wall_us) = (0, false, fx.wall_us());
+        (self.fuel_used, self.has_sent, self.wall_us) = (0, false, fx.signed_wall_us());
         let Some(machine) = &mut self.machine else { return };
-        let output = machine.handle(event, fuel as u32, fx.wall_us());
+        let output = machine.handle(event, fuel as u32, fx.signed_wall_us());
         self.fuel_used = output.fuel_used;
         self.transcript = StableHasher::of(&(self.transcript, event, &output.text));
         self.shown.take();

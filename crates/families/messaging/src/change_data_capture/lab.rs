@@ -184,7 +184,8 @@ impl Lab for CaptureLab {
         match node {
             Node::Database(it) => json!({"rows": rows_json(&it.table), "lsn": it.lsn, "backlog": it.backlog.len()}),
             Node::Connector(it) => {
-                json!({"offset": it.offset.map(|it| it.lsn), "cursor-us": it.offset.map(|it| it.timestamp_us)})
+                let cursor_us = it.offset.map(|it| words::time_in_run_us(it.timestamp_us).unwrap_or(0));
+                json!({"offset": it.offset.map(|it| it.lsn), "cursor-us": cursor_us})
             }
             Node::Sink(it) => json!({"rows": rows_json(&it.table)}),
         }

@@ -33,7 +33,7 @@ pub(super) struct Change {
     pub value: u32,
     /// The log sequence number, which follows commit order. The rows that the table starts with have 0.
     pub lsn: u64,
-    /// The row's `updated_at` column.
+    /// The row's `updated_at` column, by the database's wall clock. It is 0 in a row from long before the run.
     pub timestamp_us: u64,
 }
 

@@ -5,9 +5,17 @@ use lab::prelude::*;
 use super::table::{Change, Kind};
 use super::{Msg, Node, Note, Query, Timer};
 
-/// A time in seconds, with one decimal.
-pub(super) fn seconds(us: u64) -> String {
-    format!("{}.{} s", us / 1_000_000, us / 100_000 % 10)
+/// A row's timestamp in µs since the start of the run, unless it is from long before that.
+pub(super) fn time_in_run_us(timestamp_us: u64) -> Option<i64> {
+    (timestamp_us > 0).then(|| sim::clock::since_start_us(timestamp_us))
+}
+
+/// A row's timestamp in seconds, with one decimal.
+pub(super) fn seconds(timestamp_us: u64) -> String {
+    match time_in_run_us(timestamp_us) {
+        Some(time_us) => signed(time_us, |us| format!("{}.{} s", us / 1_000_000, us / 100_000 % 10)),
+        None => "long ago".to_owned(),
+    }
 }
 
 fn committed(Change { key, kind, value, timestamp_us, .. }: Change) -> Narration {

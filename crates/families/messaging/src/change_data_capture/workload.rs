@@ -5,7 +5,7 @@ use sim::Fx;
 use super::database::Database;
 use super::table::Key;
 use super::table::Kind::{self, Delete, Insert, Update};
-use super::{Capture, Node, Op, Timer, Workload};
+use super::{Node, Op, Timer, Workload};
 
 /// RNG stream id.
 const DRAW_ROW: u32 = 1;
@@ -48,7 +48,7 @@ pub(super) fn write(database: &mut Database, fx: &mut Fx<'_, Node>) {
             let now_us = fx.monotonic_us();
             if let Some(&(_, second, kind, letter)) = SCRIPT.iter().rfind(|step| step.0 * SECOND_US <= now_us) {
                 let age_us = now_us - second * SECOND_US;
-                database.commit(Key(u32::from(letter - b'a')), kind, row_clock_us(fx).saturating_sub(age_us), fx);
+                database.commit(Key(u32::from(letter - b'a')), kind, fx.wall_us() - age_us, fx);
             }
         }
     }
@@ -57,14 +57,14 @@ pub(super) fn write(database: &mut Database, fx: &mut Fx<'_, Node>) {
 
 /// Commits an operation, unless there is no row for it.
 pub(super) fn execute(database: &mut Database, op: Op, fx: &mut Fx<'_, Node>) {
-    let (table, config, now_us) = (&database.table, fx.config(), row_clock_us(fx));
+    let (table, config, now_us) = (&database.table, fx.config(), fx.wall_us());
     let keys = || (0..config.initial_rows() + EXTRA_ROWS).map(Key);
     let unused = || keys().find(|&key| table.version(key).is_none());
     let free = || unused().or_else(|| keys().find(|&key| table.value(key).is_none()));
     let (key, kind, timestamp_us) = match op {
         Op::Insert => (free(), Insert, now_us),
         // The transaction began two polls and two updates ago, so a poll has seen a later row since.
-        Op::CommitLate => (free(), Insert, now_us.saturating_sub(2 * config.poll_us + 2 * config.write_every_us)),
+        Op::CommitLate => (free(), Insert, now_us - 2 * (config.poll_us + config.write_every_us)),
         Op::Delete => (table.rows().next().map(|row| row.key), Delete, now_us),
         Op::Update => {
             let index = fx.draw(DRAW_ROW, 0, (table.rows().count() as u64).saturating_sub(1));
@@ -74,9 +74,4 @@ pub(super) fn execute(database: &mut Database, op: Op, fx: &mut Fx<'_, Node>) {
     if let Some(key) = key {
         database.commit(key, kind, timestamp_us, fx);
     }
-}
-
-/// Reads the clock for `updated_at`. Polling depends on SQL's `now()`, a wall clock that can step back. The other methods ignore the column.
-fn row_clock_us(fx: &Fx<'_, Node>) -> u64 {
-    if fx.config().method() == Capture::Poll { fx.wall_us() } else { fx.monotonic_us() }
 }

@@ -76,10 +76,8 @@ pub(super) struct Span {
     /// The header that came with the call.
     pub parent: Option<TraceParent>,
     pub request: u64,
-    /// The reading of the service's wall clock.
+    /// The reading of the service's wall clock, in µs since 1970.
     pub start_us: u64,
-    /// The reading of its monotonic clock at the same moment.
-    pub monotonic_start_us: u64,
     pub duration_us: u64,
     pub status: Status,
 }

@@ -222,9 +222,9 @@ impl Lab for TracingLab {
         if id == LOGS.id { panes::logs(context) } else { panes::latency(context) }
     }
 
-    fn query(query: &dyn Any, LabContext { world, oracle, names, .. }: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
+    fn query(query: &dyn Any, LabContext { world, names, .. }: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         query.downcast_ref::<ExportInfo>()?;
-        Some(Box::new(otlp::export(collector(world), &oracle.clocks, world.config().services, names)))
+        Some(Box::new(otlp::export(collector(world), world.config().services, names)))
     }
 }
 

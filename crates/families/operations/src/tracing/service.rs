@@ -85,15 +85,8 @@ impl Service {
             None => (TraceId::random(fx), should_sample(fx)),
         };
         let context = TraceParent { trace_id, span_id: SpanId::random(fx), sampled };
-        let span = Span {
-            context,
-            parent,
-            request: number,
-            start_us: fx.wall_us(),
-            monotonic_start_us: fx.monotonic_us(),
-            duration_us: 0,
-            status: Status::Ok,
-        };
+        let span =
+            Span { context, parent, request: number, start_us: fx.wall_us(), duration_us: 0, status: Status::Ok };
         self.open.insert(number, OpenCall { caller, request, span, since_us: fx.monotonic_us(), deadline_us: None });
         fx.note(Note::SpanStarted { request: number, context });
         let work_us = workload::work_us(fx);

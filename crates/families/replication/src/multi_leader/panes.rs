@@ -63,7 +63,11 @@ pub(super) fn writes(look: LabContext<'_, LeadersLab>) -> Pane {
             None => Item::new("replaced").pattern(Pattern::Faint),
         };
         let stamp = version.stamp.time_us;
-        let time = if bugs.counter_called_vector_clock { stamp.to_string() } else { seconds(stamp) };
+        let time = if bugs.counter_called_vector_clock {
+            stamp.to_string()
+        } else {
+            signed(sim::clock::since_start_us(stamp), seconds)
+        };
         let cells = vec![
             vec![names.item(version.clock.dot.node)],
             vec![Item::new(seconds(write.at.time_us))],

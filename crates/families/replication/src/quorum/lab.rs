@@ -295,7 +295,7 @@ impl Lab for QuorumLab {
                 let hints = replica.hints.keys().map(|(replica, key)| format!("k{key} for {}", names.of(*replica)));
                 json!({
                     "values": by_key(|stored| json!(stored.value)),
-                    "versions": by_key(|stored| json!(stored.version.counter)),
+                    "versions": by_key(|stored| json!(stored.version.number())),
                     "hints": hints.collect::<Vec<_>>(),
                 })
             }

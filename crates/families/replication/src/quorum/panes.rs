@@ -90,7 +90,7 @@ fn cell(server: &Replica, key: u64, newest: &Table, names: &Names) -> Cell {
 
     let Versioned { version, value } = stored;
     let value_text = value.map_or_else(|| "deleted".to_owned(), |value| names.datum(value));
-    let counter = version.counter;
+    let number = version.number();
     let writer = names.of(version.writer.client);
 
     let (pattern, remark) = match newest.get(&key) {
@@ -100,7 +100,7 @@ fn cell(server: &Replica, key: u64, newest: &Table, names: &Names) -> Cell {
     };
 
     let item = Item::new(value.map_or_else(|| "del".to_owned(), |value| names.datum(value)));
-    let full = format!("{} {value_text}, version {counter} of {writer}{remark}", key_name(key, names));
+    let full = format!("{} {value_text}, version {number} of {writer}{remark}", key_name(key, names));
     Cell::new(item.hue(version_hue(version)).pattern(pattern).full(full)).sign(Sign::Below, hint.is_some())
 }
 

@@ -2,6 +2,7 @@
 
 use algorithms::client::Origin;
 use algorithms::clocks::VectorClock;
+use sim::clock::{WALL_AT_START_US, since_start_us};
 use sim::{Map, Named, NodeId};
 
 use super::dynamo::SiblingTable;
@@ -9,9 +10,16 @@ use super::dynamo::SiblingTable;
 /// Orders the writes of a key. The higher counter wins, and the writer breaks ties.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Version {
-    /// One more than the highest counter that the writer has seen.
+    /// One more than the highest counter that the writer has seen, or a reading of the writer's wall clock.
     pub counter: u64,
     pub writer: Origin,
+}
+
+impl Version {
+    /// The counter as it is shown. A wall-clock reading, which no count comes near, is in µs since the start of the run.
+    pub const fn number(self) -> i64 {
+        if self.counter > WALL_AT_START_US / 2 { since_start_us(self.counter) } else { self.counter.cast_signed() }
+    }
 }
 
 /// A value with its version.

@@ -119,7 +119,7 @@ pub(super) fn narrate_note(note: &Note, names: &Names) -> Narration {
 }
 
 fn narrate_delivery(msg: &Msg, from: &str, me: &str, names: &Names) -> Narration {
-    let version = |stored: &Versioned| format!("version {}", stored.version.counter);
+    let version = |stored: &Versioned| format!("version {}", stored.version.number());
     match msg {
         Msg::Read { key, .. } => routine(format!("asks {me} for {}", key_name(*key, names))).by(from),
         Msg::Answer { stored: Some(stored), .. } => {

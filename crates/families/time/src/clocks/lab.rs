@@ -9,8 +9,8 @@ use super::Ret;
 use super::purposes::{PURPOSES, WORKLOAD};
 use crate::clocks::{Bugs, ClocksMetrics, ClocksOracle, Config, Msg, Op, Process};
 use crate::common::{ALL_CLOCKS, People};
-use crate::stamp::{WALL_AT_START_US, since_start_us};
 use scene::ClocksScene;
+use sim::clock::since_start_us;
 use words::{event_name, process_name, vector_json};
 
 const N2: NodeId = NodeId(1);
@@ -159,7 +159,6 @@ pub(super) static INFO: LabInfo = LabInfo {
     capabilities: Capabilities {
         lenses: lab::lenses![LensKind::Comparison],
         forgets_on_restart: true,
-        wall_at_start_us: WALL_AT_START_US,
         ..Capabilities::DEFAULT
     },
 };

@@ -4,10 +4,11 @@ use std::rc::Rc;
 
 use algorithms::clocks::{Order, VectorClock};
 use check::{At, Board, Names, Oracle, Property, Reason, span};
+use sim::clock::WALL_AT_START_US;
 use sim::{Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
 use super::{ComparedBy, Config, EventKind, Note, Process};
-use crate::stamp::{EventId, Stamp, WALL_AT_START_US, restart_suffix};
+use crate::stamp::{EventId, Stamp, restart_suffix};
 
 /// a → b implies C(a) < C(b), for both the Lamport clock and the hybrid logical clock (Lamport 1978).
 pub const CLOCK_CONDITION: Property = Property::always(
@@ -264,7 +265,10 @@ impl ClocksOracle {
         let wall_us = stamp.wall_us;
         let event = stamp.event;
         if l_us != wall_max_us {
-            let shown = |us: u64| span(us.saturating_sub(WALL_AT_START_US));
+            let shown = |us: u64| {
+                let sign = if us < WALL_AT_START_US { "−" } else { "" };
+                format!("{sign}{}", span(us.abs_diff(WALL_AT_START_US)))
+            };
             self.board.violate_with(&HYBRID_BOUNDS, at, |_| {
                 let text = format!(
                     "the hybrid clock of {} shows {}, and the largest wall clock that it knows of is {}",

@@ -3,7 +3,7 @@
 use sim::{Fx, bug};
 
 use super::{EventKind, Note, Process};
-use crate::stamp::{EventId, Stamp, WALL_AT_START_US};
+use crate::stamp::{EventId, Stamp};
 
 impl Process {
     /// Records a local event or a send. Every clock ticks.
@@ -61,6 +61,6 @@ impl Process {
 
     /// Reads the machine's wall clock, including its configured skew.
     pub(super) fn read_wall_clock(fx: &Fx<'_, Self>) -> u64 {
-        WALL_AT_START_US.saturating_add_signed(fx.signed_wall_us() + fx.config().offset_us(fx.me()))
+        fx.wall_us().saturating_add_signed(fx.config().offset_us(fx.me()))
     }
 }

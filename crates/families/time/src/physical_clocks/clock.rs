@@ -4,14 +4,11 @@
 //! slewing does not distort them, and the correction is sent separately.
 
 use algorithms::physical_clocks::Slewed;
-use sim::clock::{Clock, scale};
+use sim::clock::{Clock, WALL_AT_START_US, scale};
 use sim::{Fx, NodeId};
 
 use super::ptp::PtpExchange;
 use super::{Config, Node, Note};
-
-/// A perfect clock's reading at the start of a run, in µs. It is large enough that no clock reads below zero.
-pub const WALL_AT_START_US: u64 = 100_000_000;
 
 /// A hardware clock at one moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -120,7 +120,6 @@ static INFO: LabInfo = LabInfo {
             LensKind::Code,
             LensKind::Story,
         ],
-        wall_at_start_us: super::WALL_AT_START_US,
         ..Capabilities::DEFAULT
     },
 };

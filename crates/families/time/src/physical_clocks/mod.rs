@@ -44,7 +44,7 @@ mod purposes;
 mod scene;
 mod words;
 
-use clock::{Correction, HardwareClock, WALL_AT_START_US};
+use clock::{Correction, HardwareClock};
 use config::{Bugs, Config, SERVER, Scheme};
 use discipline::ErrorEstimate;
 use exchange::TIMEOUT_US;

@@ -15,7 +15,7 @@ use super::scene::FeedScene;
 use super::words::{describe, diagram_stamp, label, process_name, topic, vector_json};
 use super::{Bugs, Config, Msg, Op, Post, Process, Ret, Timer};
 use crate::common::{ALL_CLOCKS, People};
-use crate::stamp::{WALL_AT_START_US, since_start_us};
+use sim::clock::since_start_us;
 
 const NODES: ParamInfo = params::number("nodes", "Processes", 3, (2, 8), "");
 
@@ -178,7 +178,6 @@ static INFO: LabInfo = LabInfo {
     capabilities: Capabilities {
         lenses: lab::lenses![LensKind::Comparison],
         forgets_on_restart: true,
-        wall_at_start_us: WALL_AT_START_US,
         ..Capabilities::DEFAULT
     },
 };

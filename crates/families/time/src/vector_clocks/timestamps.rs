@@ -6,7 +6,7 @@
 use sim::{Fx, NodeId, bug};
 
 use super::{EventKind, Note, Process};
-use crate::stamp::{EventId, INCARNATION_STRIDE, Stamp, WALL_AT_START_US};
+use crate::stamp::{EventId, INCARNATION_STRIDE, Stamp};
 
 /// The vector entry that all processes share in the single-counter bug.
 pub const SHARED_ENTRY: NodeId = NodeId(INCARNATION_STRIDE - 1);
@@ -102,6 +102,6 @@ impl Process {
 
     /// Reads the machine's wall clock, including its configured skew.
     pub(super) fn read_wall_clock(fx: &Fx<'_, Self>) -> u64 {
-        WALL_AT_START_US.saturating_add_signed(fx.signed_wall_us() + fx.config().offset_us(fx.me()))
+        fx.wall_us().saturating_add_signed(fx.config().offset_us(fx.me()))
     }
 }

@@ -2,11 +2,12 @@
 
 use algorithms::clocks::{Order, VectorClock};
 use lab::prelude::*;
+use sim::clock::since_start_us;
 use view::lens::space_time;
 
 use super::timestamps::SHARED_ENTRY;
 use super::{EventKind, Msg, Note, Post, PostId, Process, RegisterUpdate, Ret, Timer, Version};
-use crate::stamp::{Stamp, machine_of, restart_suffix, since_start_us};
+use crate::stamp::{Stamp, machine_of, restart_suffix};
 
 /// Returns the noun, singular and plural, under which the Story lens counts a step.
 pub(super) fn topic(record: &Record<Process>) -> Topic {

@@ -2,7 +2,7 @@
 
 use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug};
 
-use super::{Answer, DATABASE, Msg, Node, Note, Op, Owner, Timer, Topology};
+use super::{Answer, DATABASE, FencingToken, Msg, Node, Note, Op, Owner, Timer, Topology};
 
 /// When the first client starts.
 pub(super) const START_US: u64 = 100_000;
@@ -14,7 +14,7 @@ const DRAW_BACKOFF: u32 = 1;
 /// Times are on the client's monotonic clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Lease {
-    pub token: u64,
+    pub token: FencingToken,
     since_us: u64,
     pub until_us: u64,
 }
@@ -27,9 +27,9 @@ pub(super) struct Client {
     /// The request under way: its round, when it was sent, and who has answered what.
     round: u64,
     asked_us: u64,
-    answers: Map<NodeId, Option<u64>>,
+    answers: Map<NodeId, Option<FencingToken>>,
     /// The token that this attempt has settled on.
-    token: u64,
+    token: FencingToken,
     pub read: Read,
 }
 
@@ -147,7 +147,7 @@ impl Client {
         let (now_us, config, first) = (fx.monotonic_us(), fx.config(), self.round == 0);
         let until_us = self.asked_us + config.trusted_us();
         if first {
-            self.token = self.answers.values().flatten().copied().max().unwrap_or(0);
+            self.token = self.answers.values().flatten().copied().max().unwrap_or_default();
         }
         self.next_round();
         if now_us >= self.lease.map_or(until_us, |lease| lease.until_us) {
@@ -184,7 +184,7 @@ impl Actor<Node> for Client {
             round: 0,
             asked_us: 0,
             answers: Map::new(),
-            token: 0,
+            token: FencingToken::NONE,
             read: Read::default(),
         }
     }

@@ -2,14 +2,14 @@
 
 use sim::{Actor, Disk, Fx, NodeId, RequestId, bug, cell};
 
-use super::{Cell, Msg, Node, Note, Op};
+use super::{Cell, FencingToken, Msg, Node, Note, Op};
 
 /// The data and the highest token go to disk in one write: a crash undoes both or neither.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Database {
-    pub highest: u64,
+    pub highest: FencingToken,
     /// The token of the write that it holds.
-    pub written: u64,
+    pub written: FencingToken,
 }
 
 impl Actor<Node> for Database {

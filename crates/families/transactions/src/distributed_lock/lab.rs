@@ -199,9 +199,9 @@ impl Lab for LockLab {
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         match *msg {
             Msg::Acquire { .. } | Msg::Release(_) => (MessageShape::Triangle, None),
-            Msg::Extend { token, .. } => (MessageShape::Triangle, hue(token)),
-            Msg::Answer(answer) => (MessageShape::Ring, answer.token.and_then(hue)),
-            Msg::Write(token) => (MessageShape::Circle, hue(token)),
+            Msg::Extend { token, .. } => (MessageShape::Triangle, words::token_hue(token)),
+            Msg::Answer(answer) => (MessageShape::Ring, answer.token.and_then(words::token_hue)),
+            Msg::Write(token) => (MessageShape::Circle, words::token_hue(token)),
             Msg::Read => (MessageShape::Triangle, None),
             Msg::Holder(_) => (MessageShape::Ring, None),
             Msg::Replicate(..) | Msg::Copy(..) | Msg::Copied(_) | Msg::KeepAlive { .. } | Msg::View(_) => {
@@ -217,7 +217,8 @@ impl Lab for LockLab {
     fn detail(node: &Node, names: &Names) -> Value {
         match node {
             Node::Client(client) => {
-                let mut detail = json!({"holds": client.lease.is_some(), "token": client.lease.map(|it| it.token)});
+                let mut detail =
+                    json!({"holds": client.lease.is_some(), "token": client.lease.map(|it| it.token.number())});
                 if let Read::Answered(holder) = client.read {
                     detail["read"] = holder.map_or("nobody", |holder| names.of(holder)).into();
                 }
@@ -228,16 +229,16 @@ impl Lab for LockLab {
                 let members: Vec<&str> = view.members.iter().map(|&member| names.of(member)).collect();
                 json!({"leader": names.of(view.leader), "members": members})
             }
-            Node::Database(data) => json!({"token": data.written, "highest": data.highest}),
+            Node::Database(data) => json!({"token": data.written.number(), "highest": data.highest.number()}),
             Node::Store(store) | Node::Manager(Manager { store, .. }) => {
-                json!({"owner": store.lock.owner.map(|it| names.of(it.client)), "token": store.lock.token})
+                json!({"owner": store.lock.owner.map(|it| names.of(it.client)), "token": store.lock.token.number()})
             }
         }
     }
 
     fn role_change(note: &Note) -> Option<RoleChange> {
         match *note {
-            Note::Acquired(_, token) => Some(RoleChange::Holds(token)),
+            Note::Acquired(_, token) => Some(RoleChange::Holds(token.number().unsigned_abs())),
             Note::Released | Note::Lost => Some(RoleChange::Ends),
             _ => None,
         }

@@ -37,6 +37,7 @@ mod scene;
 #[cfg(not(target_family = "wasm"))]
 mod scope;
 mod store;
+mod token;
 mod words;
 
 use sim::{Actor, Disk, Flags, Fx, Named, NodeId, Operation, Param, Params, Protocol, Variants};
@@ -47,6 +48,7 @@ pub use lab::ENTRY;
 use manager::Manager;
 use registry::{Registry, Roster, View};
 use store::{Lock, Store};
+use token::FencingToken;
 
 /// What the lock protects. Two clients come before it, and the stores after it.
 const DATABASE: NodeId = NodeId(2);
@@ -190,7 +192,7 @@ struct Answer {
     owner: Owner,
     round: u64,
     /// None is a refusal.
-    token: Option<u64>,
+    token: Option<FencingToken>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
@@ -203,7 +205,7 @@ enum Msg {
     Extend {
         owner: Owner,
         round: u64,
-        token: u64,
+        token: FencingToken,
     },
     Release(Owner),
     Answer(Answer),
@@ -211,8 +213,8 @@ enum Msg {
     Replicate(Lock, Option<Answer>),
     /// The replica has taken over.
     StepDown,
-    Write(u64),
-    Rejected(u64),
+    Write(FencingToken),
+    Rejected(FencingToken),
     /// Manager to registry: renews its session. A leader also says whether every member of this epoch has its state.
     KeepAlive {
         epoch: u32,
@@ -263,22 +265,21 @@ enum Cell {
     Roster(Roster),
 }
 
-/// Numbers are fencing tokens.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
 enum Note {
-    Acquired(Owner, u64),
+    Acquired(Owner, FencingToken),
     Renewed,
     Released,
     Lost,
     TimedOut,
     Expired(Owner),
     Promoted,
-    Applied(NodeId, u64),
+    Applied(NodeId, FencingToken),
     /// The database sees this token for the first time.
-    NewToken(u64),
+    NewToken(FencingToken),
     /// It has applied a write that it should have rejected.
-    Overwritten(NodeId, u64),
-    Fenced(NodeId, u64),
+    Overwritten(NodeId, FencingToken),
+    Fenced(NodeId, FencingToken),
     /// The registry has changed this manager's place in the group.
     Evicted(NodeId),
     Rejoined(NodeId),

@@ -7,7 +7,7 @@ use check::works::{Backlogs, Bounds};
 use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, cell};
 
-use super::{Cell, Config, DATABASE, Msg, Node, Note, Owner, PRIMARY, REPLICA, Timer, Topology};
+use super::{Cell, Config, DATABASE, FencingToken, Msg, Node, Note, Owner, PRIMARY, REPLICA, Timer, Topology};
 use crate::deadlines::{BACKLOG, process_fault};
 use crate::outages::Outages;
 
@@ -53,7 +53,7 @@ const KEPT: usize = 40;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Hold {
     pub client: NodeId,
-    pub token: u64,
+    pub token: FencingToken,
     pub from_us: u64,
     /// When its lease runs out, in true time.
     pub expires_us: u64,
@@ -65,7 +65,7 @@ pub(super) struct Hold {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct StaleWrite {
     pub client: NodeId,
-    pub token: u64,
+    pub token: FencingToken,
     pub at_us: u64,
     pub applied: bool,
 }
@@ -79,13 +79,13 @@ pub(super) struct LockOracle {
     pub metrics: LockMetrics,
     outages: Outages,
     /// The highest token applied.
-    pub highest: u64,
+    pub highest: FencingToken,
     /// The step of the first write with that token.
     highest_step: Option<u64>,
     /// The latest step in which a store freed the lock or took over from the primary.
     freed_step: Option<u64>,
     /// The highest token that has been on the database's disk.
-    durable: u64,
+    durable: FencingToken,
     /// The latest holder until its lease expires, so that several stores count that once.
     latest: Option<Owner>,
     /// Until when each client's slow clock, or each store's fast one, can explain an overlap of leases, in µs.
@@ -113,10 +113,10 @@ impl LockOracle {
             stale_writes: LastN::new(),
             metrics: LockMetrics::default(),
             outages: Outages::default(),
-            highest: 0,
+            highest: FencingToken::NONE,
             highest_step: None,
             freed_step: None,
-            durable: 0,
+            durable: FencingToken::NONE,
             latest: None,
             drifted: Map::new(),
             vacant_us: None,
@@ -180,7 +180,7 @@ impl LockOracle {
         }
     }
 
-    fn acquires(&mut self, at: At, client: NodeId, token: u64, config: &Config) {
+    fn acquires(&mut self, at: At, client: NodeId, token: FencingToken, config: &Config) {
         self.metrics.acquired += 1;
         let believer = self.open().next_back();
         if let Some(other) = believer {
@@ -215,7 +215,7 @@ impl LockOracle {
         });
     }
 
-    fn applies(&mut self, at: At, client: NodeId, token: u64) {
+    fn applies(&mut self, at: At, client: NodeId, token: FencingToken) {
         self.metrics.writes += 1;
         let highest = self.highest;
         if token < highest {
@@ -282,7 +282,7 @@ impl LockOracle {
                 }
             }
             Event::Synced(DATABASE) | Event::Command(Command::Crash(DATABASE)) => {
-                let on_disk = cell!(world.disk(DATABASE), Cell::Data).map_or(0, |data| data.written);
+                let on_disk = cell!(world.disk(DATABASE), Cell::Data).map_or(FencingToken::NONE, |data| data.written);
                 self.durable = self.durable.max(on_disk);
                 // A write that a crash undoes has not been applied.
                 if !world.is_up(DATABASE) {

@@ -5,7 +5,8 @@ use view::pane::{Block, Column, Fact, Facts, Group, Item, Lane, Lanes, Mark, Pat
 
 use super::lab::LockLab;
 use super::oracle::StaleWrite;
-use super::{Cell, DATABASE, Node};
+use super::words::token_hue;
+use super::{Cell, DATABASE, FencingToken, Node};
 
 pub(super) const LEASES: PaneInfo = PaneInfo { id: "leases", title: "Leases", heading: "Who thinks it holds the lock" };
 pub(super) const DISKS: PaneInfo =
@@ -19,7 +20,7 @@ pub(super) fn leases(LabContext { world, oracle, names, .. }: LabContext<'_, Loc
     let lane = |id: NodeId| {
         let mut spans = Vec::new();
         for hold in oracle.holds.iter().filter(|hold| hold.client == id) {
-            let item = Item::new(format!("token {}", hold.token)).hue(hue(hold.token));
+            let item = Item::new(format!("token {}", hold.token)).hue(token_hue(hold.token));
             let overran = hold.expires_us < hold.until_us.unwrap_or(now_us);
             spans.push(Span {
                 item,
@@ -52,7 +53,7 @@ pub(super) fn leases(LabContext { world, oracle, names, .. }: LabContext<'_, Loc
     let metrics = oracle.metrics;
     let damage = if metrics.stale_writes_applied > 0 { Pattern::Fault } else { Pattern::Plain };
     let facts = vec![
-        Fact::new("Highest token at db", Item::new(oracle.highest.to_string()).hue(hue(oracle.highest))),
+        Fact::new("Highest token at db", Item::new(oracle.highest.to_string()).hue(token_hue(oracle.highest))),
         Fact::new("Stale writes rejected", Item::new(metrics.stale_writes_rejected.to_string())),
         Fact::new("Stale writes applied", Item::new(metrics.stale_writes_applied.to_string()).pattern(damage)),
         Fact::new("Late writes applied", Item::new(metrics.late_writes_applied.to_string())),
@@ -69,10 +70,10 @@ pub(super) fn disks(LabContext { world, names, .. }: LabContext<'_, LockLab>) ->
                 lock.token,
             ),
             Some(Cell::Data(data)) => ("last write".into(), data.written),
-            _ => ("empty".into(), 0),
+            _ => ("empty".into(), FencingToken::NONE),
         };
         let head = names.item(id).pattern(if world.is_up(id) { Pattern::Plain } else { Pattern::Down });
-        Row::new(head, vec![vec![Item::new(record)], vec![Item::new(token.to_string()).hue(hue(token))]])
+        Row::new(head, vec![vec![Item::new(record)], vec![Item::new(token.to_string()).hue(token_hue(token))]])
     };
     Pane::of([Block::Table(Table {
         caption: "What would survive a crash".into(),

@@ -1,8 +1,9 @@
 //! A lock store. Nothing is granted before it is on disk.
 
+use sim::clock::WALL_AT_START_US;
 use sim::{Actor, Disk, Fx, NodeId, RequestId, bug, cell};
 
-use super::{Answer, Cell, Config, Msg, Node, Note, Op, Owner, PRIMARY, REPLICA, Timer, Topology};
+use super::{Answer, Cell, Config, FencingToken, Msg, Node, Note, Op, Owner, PRIMARY, REPLICA, Timer, Topology};
 
 const HEARTBEAT_US: u64 = 400_000;
 /// The replica takes over after this much silence.
@@ -12,7 +13,7 @@ const FAILOVER_US: u64 = 1_000_000;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Lock {
     pub owner: Option<Owner>,
-    pub token: u64,
+    pub token: FencingToken,
     /// Counts changes, so that the replica can ignore old copies.
     pub version: u64,
     pub promoted: bool,
@@ -45,10 +46,15 @@ fn clock_us(fx: &Fx<'_, Node>) -> u64 {
     }
 }
 
+/// The lead of the clock that times leases over the monotonic clock, given the wall clock's offset.
+const fn lease_clock_lead_us(offset_us: i64, config: &Config) -> i64 {
+    if config.expires_by_wall_clock() { WALL_AT_START_US.cast_signed() + offset_us } else { 0 }
+}
+
 impl Store {
     /// Returns the end of the lease on the monotonic clock, given how far the wall clock is ahead of it.
     pub const fn monotonic_expiry_us(&self, offset_us: i64, config: &Config) -> u64 {
-        if config.expires_by_wall_clock() { self.expires_us.saturating_sub_signed(offset_us) } else { self.expires_us }
+        self.expires_us.saturating_sub_signed(lease_clock_lead_us(offset_us, config))
     }
 
     fn save(&mut self, fx: &mut Fx<'_, Node>) {
@@ -58,8 +64,8 @@ impl Store {
 
     /// Returns the owner at a monotonic time. An expired lease does not count, even if it has not been removed yet.
     pub fn owner_at(&self, monotonic_us: u64, offset_us: i64, config: &Config) -> Option<Owner> {
-        let offset_us = if config.expires_by_wall_clock() { offset_us } else { 0 };
-        if self.is_expired(monotonic_us.saturating_add_signed(offset_us), config) { None } else { self.lock.owner }
+        let now_us = monotonic_us.saturating_add_signed(lease_clock_lead_us(offset_us, config));
+        if self.is_expired(now_us, config) { None } else { self.lock.owner }
     }
 
     const fn is_expired(&self, now_us: u64, config: &Config) -> bool {
@@ -139,9 +145,9 @@ impl Store {
                     self.lock.owner = Some(owner);
                     if bug!(fx, clock_based_version) {
                         // A wall clock can be set back.
-                        self.lock.token = fx.wall_us() / 1_000;
+                        self.lock.token = FencingToken(fx.signed_wall_us().div_euclid(1_000));
                     } else {
-                        self.lock.token = (self.lock.token + 1).max(fx.config().first_token);
+                        self.lock.token = self.lock.token.next(fx.config().first_token);
                     }
                 }
                 Some(self.answer(owner, 0, now_us, fx))

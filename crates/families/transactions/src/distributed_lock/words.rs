@@ -3,7 +3,7 @@
 use lab::prelude::*;
 use view::lens::annotation::Dot;
 
-use super::{Answer, Msg, Node, Note, Timer};
+use super::{Answer, FencingToken, Msg, Node, Note, Timer};
 
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, names))
@@ -12,7 +12,7 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
 }
 
 fn narrate_note(note: &Note, names: &Names) -> Narration {
-    let write = |client, token: u64| format!("write from {} with token {token}", names.of(client));
+    let write = |client, token: FencingToken| format!("write from {} with token {token}", names.of(client));
     match *note {
         Note::Acquired(_, token) => milestone(format!("gets the lock with token {token}")),
         Note::Renewed => event("has renewed its lease"),
@@ -77,4 +77,9 @@ fn narrate_delivery(msg: &Msg, from: &str, to: &str) -> Narration {
         Msg::Write(_) => routine(format!("gets a write from {from}")),
         Msg::Rejected(token) => routine(format!("learns that token {token} is too old")),
     }
+}
+
+/// Consecutive tokens have different hues, and no token has none.
+pub(super) fn token_hue(token: FencingToken) -> Option<u32> {
+    (token != FencingToken::NONE).then(|| (token.0 - 1).rem_euclid(shapes::HUES.into()) as u32)
 }

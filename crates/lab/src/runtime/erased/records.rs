@@ -40,13 +40,14 @@ pub(super) fn plain<L: Lab>(record: &Record<L::Protocol>, names: &Names, info: &
             parts: from_lab.parts,
             ..common
         },
-        Some(common) => commands::with_stopped_clock(common, &event, record.time_us, info),
+        Some(common) => common,
         None => from_lab,
     };
     let narration = narration.with_actor(actor(record, names));
 
     let notes_hash = record.notes().fold(None, |before: Option<u64>, note| Some(StableHasher::of(&(before, note))));
-    let Record { step, time_us, wall_us, cause, .. } = *record;
+    let Record { step, time_us, cause, .. } = *record;
+    let wall_us = record.wall_us.map(sim::clock::since_start_us);
     PlainRecord { step, time_us, wall_us, cause, event, outcomes, narration, notes_hash }
 }
 

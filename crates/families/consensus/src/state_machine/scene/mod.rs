@@ -227,8 +227,8 @@ fn stamped(input: &Input) -> String {
     format!("{} at {}", input.op.name(), duration(input.time_ms))
 }
 
-fn duration(ms: u64) -> String {
-    match ms {
+fn duration(ms: i64) -> String {
+    match ms.unsigned_abs() {
         ..1_000_000 => format!("{ms} ms"),
         1_000_000..10_000_000_000 => format!("{} s", ms / 1_000),
         _ => format!("{} d", ms / 86_400_000),
@@ -238,7 +238,7 @@ fn duration(ms: u64) -> String {
 fn remark(machine: &Machine) -> String {
     match (machine.state, machine.since_ms) {
         (State::Init, _) => "INIT".into(),
-        (state, ms @ ..1_000_000) => format!("{} at {ms} ms", state.title()),
+        (state, ms @ -99_999..1_000_000) => format!("{} at {ms} ms", state.title()),
         (state, ms) => shortened(&format!("{} {ms} ms", state.title())),
     }
 }

@@ -1,6 +1,7 @@
 //! The board: the table's rows above the copy's, and the recent changes.
 
 use lab::prelude::*;
+use sim::clock::{WALL_AT_START_US, since_start_us};
 
 use super::{Context, Fate, change_text, fate};
 use crate::change_data_capture::connector::Phase;
@@ -135,8 +136,12 @@ fn time_axis(context: Context<'_>) -> BoardPart {
     let LabContext { world, oracle, .. } = context;
     let config = world.config();
     let (unit_us, polls) = (config.poll_us.max(1_000_000), if config.poll_us > 5_000_000 { 2 } else { POLLS_SHOWN });
-    let newest_us = oracle.recent.iter().map(|commit| commit.change.timestamp_us).max().unwrap_or(0);
-    let start_us = (newest_us / unit_us + 1).saturating_sub(polls) * unit_us;
+    let timestamps = || oracle.recent.iter().map(|commit| commit.change.timestamp_us);
+    let newest_us = timestamps().max().unwrap_or(WALL_AT_START_US);
+    let oldest_us = timestamps().fold(WALL_AT_START_US, u64::min);
+    let interval_start =
+        |time_us: u64| time_us - since_start_us(time_us).rem_euclid(unit_us.cast_signed()).cast_unsigned();
+    let start_us = (interval_start(newest_us) - (polls - 1) * unit_us).max(interval_start(oldest_us));
     let position = |time_us: u64| (time_us.saturating_sub(start_us) * 1_000 / (polls * unit_us)).min(1_000) as u32;
     let row = |label: &str, wanted: Fate| {
         let commits = oracle.recent.iter().rev().filter(|commit| fate(commit, context) == wanted);

@@ -168,6 +168,7 @@ impl SceneModel<CaptureLab> for CaptureScene {
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         let text = match msg {
+            Msg::Query { query: Query::Poll(0), .. } => "anything new?".to_owned(),
             Msg::Query { query: Query::Poll(after_us), .. } => format!("after {}?", seconds(*after_us)),
             Msg::Query { .. } | Msg::Applied { .. } => return None,
             Msg::Rows { batch, .. } | Msg::Apply { batch, .. } => match (&*batch.changes, batch.snapshot_lsn) {

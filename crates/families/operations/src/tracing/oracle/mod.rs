@@ -1,6 +1,5 @@
 //! Follows every request through the services, and compares that with the traces in the collector.
 
-mod clocks;
 mod coverage;
 mod percentile;
 mod truth;
@@ -11,7 +10,6 @@ use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World
 
 use super::collector::TRACES_MAX;
 use super::{CLIENT, COLLECTOR, Collector, FIRST_SERVICE, Msg, Node, Note, Span, Status, position, service_at};
-pub(super) use clocks::ClockOffsets;
 use coverage::Coverage;
 use percentile::Percentiles;
 pub(super) use truth::{Fate, Truth, Visit};
@@ -60,7 +58,6 @@ pub(super) struct TracingOracle {
     spans_received: u64,
     unanswered: Unanswered,
     coverage: Coverage,
-    pub clocks: ClockOffsets,
     pub requests: Map<u64, Truth>,
     /// The requests that settled in the last step.
     pub just_settled: Vec<u64>,
@@ -133,7 +130,6 @@ impl TracingOracle {
             spans_received: 0,
             unanswered: Unanswered::default(),
             coverage: Coverage::default(),
-            clocks: ClockOffsets::default(),
             requests: Map::new(),
             just_settled: Vec::new(),
             percentiles: Percentiles::default(),
@@ -150,7 +146,6 @@ impl TracingOracle {
         match *note {
             Note::Sent(request) => self.on_sent(request.number),
             Note::SpanStarted { request, context } => {
-                self.clocks.on_span_started(node, world);
                 let Some(truth) = self.requests.get_mut(&request) else { return };
                 if truth.visits.len() == position(node) {
                     let (step, start_us, status) = (at.step, at.time_us, Status::Ok);

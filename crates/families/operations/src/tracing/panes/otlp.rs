@@ -6,30 +6,21 @@
 use lab::prelude::*;
 
 use crate::tracing::collector::Collector;
-use crate::tracing::oracle::ClockOffsets;
 use crate::tracing::words::{service_name, status_text};
 use crate::tracing::{Span, service_at};
 
-/// The time at which a run starts, in µs since 1970: 2025-01-01T00:00:00Z.
-const EPOCH_US: u64 = 1_735_689_600_000_000;
 const SPAN_KIND_SERVER: u32 = 2;
 const STATUS_CODE_ERROR: u32 = 2;
 
 /// Returns the kept traces on one line, with one resource per service. A collector that is down has none.
-pub(in crate::tracing) fn export(
-    collector: Option<&Collector>,
-    clocks: &ClockOffsets,
-    services: u32,
-    names: &Names,
-) -> String {
+pub(in crate::tracing) fn export(collector: Option<&Collector>, services: u32, names: &Names) -> String {
     let traces = collector.into_iter().flat_map(|it| it.kept.iter().filter_map(|trace_id| it.traces.get(trace_id)));
     let kept: Vec<&(NodeId, Span)> = traces.flat_map(|trace| &trace.spans).collect();
     let mut resources = Vec::new();
     for service in (0..services as usize).map(service_at) {
         let name = service_name(service, names).to_ascii_lowercase();
         let own = kept.iter().filter(|(sender, _)| *sender == service);
-        let spans: Vec<Value> =
-            own.map(|(_, span)| span_json(span, clocks.start_us(service, span, EPOCH_US), &name)).collect();
+        let spans: Vec<Value> = own.map(|(_, span)| span_json(span, &name)).collect();
         if !spans.is_empty() {
             let attributes = [
                 attribute("service.name", json!({"stringValue": name})),
@@ -44,7 +35,7 @@ pub(in crate::tracing) fn export(
     format!("{}\n", json!({"resourceSpans": resources}))
 }
 
-fn span_json(span: &Span, start_us: u64, service: &str) -> Value {
+fn span_json(span: &Span, service: &str) -> Value {
     let nanos = |us: u64| format!("{us}000");
     let mut attributes = vec![attribute("netsplit.request", json!({"intValue": span.request.to_string()}))];
     let mut value = json!({
@@ -53,8 +44,8 @@ fn span_json(span: &Span, start_us: u64, service: &str) -> Value {
         "flags": u8::from(span.context.sampled),
         "name": format!("POST /{service}"),
         "kind": SPAN_KIND_SERVER,
-        "startTimeUnixNano": nanos(start_us),
-        "endTimeUnixNano": nanos(start_us + span.duration_us),
+        "startTimeUnixNano": nanos(span.start_us),
+        "endTimeUnixNano": nanos(span.start_us + span.duration_us),
     });
     if let Some(parent) = span.parent {
         value["parentSpanId"] = format!("{:?}", parent.span_id).into();

@@ -97,15 +97,19 @@ impl<'a> Slot<'a> {
     }
 
     fn real_span(&self, service: usize, visit: &Visit) -> Span {
-        self.bar(service, visit, visit.start_us, visit.end_us.unwrap_or(self.now_us))
+        let length_us = visit.end_us.unwrap_or(self.now_us) - visit.start_us;
+        self.bar(service, visit, visit.start_us.cast_signed(), length_us)
     }
 
-    fn bar(&self, service: usize, visit: &Visit, from_us: u64, until_us: u64) -> Span {
+    /// By a slow clock, a span may start before the run does.
+    fn bar(&self, service: usize, visit: &Visit, start_us: i64, length_us: u64) -> Span {
+        let from_us = start_us.max(0).cast_unsigned();
+        let until_us = length_us.saturating_add_signed(start_us);
         let number = self.truth.number;
         let text = match visit.status {
             Status::Ok if service == 0 => format!("#{number}"),
             Status::Ok if visit.end_us.is_none() => String::new(),
-            Status::Ok => duration(until_us - from_us),
+            Status::Ok => duration(length_us),
             _ if service == 0 => format!("#{number} failed"),
             status => status_text(status).into(),
         };
@@ -117,7 +121,8 @@ impl<'a> Slot<'a> {
     fn collected_span(&self, service: usize, visit: &Visit, collector: Option<&Collector>) -> Option<Span> {
         let truth = self.truth;
         if let Some(stored) = collector.and_then(|collector| visit.span_at(collector)) {
-            let mut bar = self.bar(service, visit, stored.start_us, stored.start_us + stored.duration_us);
+            let from_us = sim::clock::since_start_us(stored.start_us);
+            let mut bar = self.bar(service, visit, from_us, stored.duration_us);
             bar.hue = trace_hue(truth, service);
             if visit.fate == Fate::Buffered {
                 (bar.state, bar.text) = (SpanState::Blocked, "buffered".into());

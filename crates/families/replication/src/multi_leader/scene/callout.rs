@@ -126,7 +126,8 @@ pub(super) fn callout(
         return None;
     }
     // Cards show timestamps in whole milliseconds.
-    let is_in_future = |version: &Version| version.stamp.time_us >= world.time_us() + 1_000;
+    let future_us = sim::clock::WALL_AT_START_US + world.time_us() + 1_000;
+    let is_in_future = |version: &Version| version.stamp.time_us >= future_us;
     let (node, _) = servers().find(|(_, state)| state.versions.iter().any(is_in_future))?;
     let text = "It came from a server whose clock was ahead.";
     Some(Finding::at(node, "future-timestamp", "This timestamp is in the future.", text))

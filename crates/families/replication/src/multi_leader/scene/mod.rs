@@ -189,8 +189,8 @@ impl LeadersScene {
     }
 }
 
-fn timestamp(time_us: u64) -> String {
-    format!("{}.{:03} s", time_us / 1_000_000, time_us / 1_000 % 1_000)
+fn timestamp(wall_us: u64) -> String {
+    signed(sim::clock::since_start_us(wall_us), view::timeline::seconds)
 }
 
 impl SceneModel<LeadersLab> for LeadersScene {

@@ -277,11 +277,11 @@ impl QuorumScene {
 
     /// Formats a version: `#3`, or a time in seconds if versions come from wall clocks.
     fn version_text(&self, version: Version) -> String {
-        let counter = version.counter;
+        let number = version.number();
         if self.initial.bugs.wall_clock_versions || self.initial.tombstone_ttl_us > 0 {
-            format!("@{}.{:02}", counter / 1_000_000 % 1_000, counter / 10_000 % 100)
+            format!("@{}", signed(number, |us| format!("{}.{:02}", us / 1_000_000 % 1_000, us / 10_000 % 100)))
         } else {
-            format!("#{counter}")
+            format!("#{number}")
         }
     }
 

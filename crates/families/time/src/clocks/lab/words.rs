@@ -2,10 +2,11 @@
 
 use algorithms::clocks::{Order, VectorClock};
 use lab::prelude::*;
+use sim::clock::since_start_us;
 use view::lens::space_time;
 
 use crate::clocks::{ComparedBy, EventKind, Msg, Note, Op, Process, Ret};
-use crate::stamp::{EventId, Stamp, machine_of, restart_suffix, since_start_us};
+use crate::stamp::{EventId, Stamp, machine_of, restart_suffix};
 
 /// Narrates a step.
 pub fn narrate(record: &Record<Process>, names: &Names) -> Narration {

@@ -65,8 +65,8 @@ impl PhysicalOracle {
         }
 
         if let Some(start_us) = start_us
-            && self.is_undisturbed_since(node, start_us, world)
-            && self.is_undisturbed_since(peer, start_us, world)
+            && self.is_undisturbed_since(node, start_us)
+            && self.is_undisturbed_since(peer, start_us)
         {
             let true_offset_us = difference_us(hardware_clock(world, peer).time_us(), own_clock.time_us());
             let drift_ppm = extra_drift_ppm(world, [node, peer]) + config.drift_ppm + 1;
@@ -164,21 +164,15 @@ impl PhysicalOracle {
         }
     }
 
-    /// Whether a node's error estimate can be checked: the node has noticed every change to its clock, and its
-    /// machine's clock was not set to before its epoch.
-    pub(super) fn knows_its_clock(&self, node: NodeId, world: &World<Node>) -> bool {
-        let Some(record) = self.nodes.get(node.index()) else { return true };
-        let is_before_epoch = world.clock(node).offset_us().saturating_add_unsigned(record.set_us.unwrap_or(0)) < 0;
-        !record.is_set_unnoticed && !is_before_epoch
+    /// Whether a node's error estimate can be checked: the node has noticed every change to its clock.
+    pub(super) fn knows_its_clock(&self, node: NodeId) -> bool {
+        self.nodes.get(node.index()).is_none_or(|record| !record.is_set_unnoticed)
     }
 
-    /// Whether a hardware clock has run normally since a time: no command has set it, and it has not been stuck at zero
-    /// after being set to before its epoch.
-    fn is_undisturbed_since(&self, node: NodeId, since_us: u64, world: &World<Node>) -> bool {
-        let hardware = hardware_clock(world, node);
+    /// Whether no command has set a hardware clock since a time.
+    fn is_undisturbed_since(&self, node: NodeId, since_us: u64) -> bool {
         let set_us = self.nodes.get(node.index()).and_then(|record| record.set_us);
         set_us.is_none_or(|set_us| set_us < since_us)
-            && (hardware.base_us >= 0 || hardware.time_us() > 2 * (world.time_us() - since_us))
     }
 
     /// Returns the simulated time at which a sync left, unless it has been forgotten.

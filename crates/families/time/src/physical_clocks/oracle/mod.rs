@@ -13,10 +13,11 @@ mod tests;
 use algorithms::physical_clocks::Slewed;
 use check::{At, Board, Names, Oracle, Property, Reason, span};
 use sim::clock::Clock;
+use sim::clock::WALL_AT_START_US;
 use sim::{Command, Event, Metrics, NodeId, Observer, Record, World};
 
 use super::clock::difference_us;
-use super::{Config, HardwareClock, Msg, Node, Note, SERVER, WALL_AT_START_US};
+use super::{Config, HardwareClock, Msg, Node, Note, SERVER};
 use accuracy::{Measurement, SentSync};
 use convergence::Divergence;
 use history::{CHARTED_MAX, History, Point, Snapshot, SnapshotKind};
@@ -288,10 +289,6 @@ impl PhysicalOracle {
             let hardware = hardware_clock(world, id);
             let time_us = node.software_time_us(hardware);
             self.check_monotonic(at, id, Reading { incarnation: world.incarnation(id), time_us });
-            // A hardware clock that was set to before its epoch stays at zero, which is not the node's fault.
-            if hardware.time_us() == 0 {
-                self.record_of(id).last_reading = None;
-            }
 
             let error_us = difference_us(time_us, reference_us(at.time_us));
             let mut estimate = None;
@@ -302,7 +299,7 @@ impl PhysicalOracle {
                 estimate = node.error_estimate(hardware, config.phi_ppm());
                 let lead_us = server_us.map(|server_us| difference_us(time_us, server_us));
                 if let (Some(lead_us), Some(estimate), Some(selected)) = (lead_us, estimate, node.selected)
-                    && self.knows_its_clock(id, world)
+                    && self.knows_its_clock(id)
                 {
                     self.check_estimate(at, id, lead_us, estimate, self.assumptions.broken_for(id, selected));
                 }

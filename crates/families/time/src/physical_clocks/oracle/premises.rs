@@ -94,9 +94,7 @@ impl Assumptions {
         let server_clock = hardware_clock(world, SERVER);
         let target_us = world.node(SERVER).map_or(0, |server| server.correction(server_clock).target_us);
         let previous_target_us = std::mem::replace(&mut self.server_target_us, target_us);
-        // A clock that was set to before its epoch stays at zero.
-        let is_stuck = server_clock.time_us() == 0;
-        let server_moved = was_set(SERVER) || is_stuck || target_us != previous_target_us;
+        let server_moved = was_set(SERVER) || target_us != previous_target_us;
         if server_moved || world.clock(SERVER).drift_ppm() != 0 {
             self.server_moved_us = Some(record.time_us);
         }

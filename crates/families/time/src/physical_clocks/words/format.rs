@@ -1,10 +1,10 @@
 //! Formats times and durations.
 
-use crate::physical_clocks::WALL_AT_START_US;
+use sim::clock::since_start_us;
 
 /// Formats a clock reading as `12:00:01.234`. A run starts at noon.
 pub fn time_of_day(reading_us: u64) -> String {
-    let ms = (reading_us / 1_000 + 12 * 3_600_000 - WALL_AT_START_US / 1_000) % (24 * 3_600_000);
+    let ms = (since_start_us(reading_us).div_euclid(1_000) + 12 * 3_600_000).rem_euclid(24 * 3_600_000);
     format!("{:02}:{:02}:{:02}.{:03}", ms / 3_600_000, ms / 60_000 % 60, ms / 1_000 % 60, ms % 1_000)
 }
 
@@ -39,6 +39,8 @@ pub fn plain_ms(us: u64) -> String {
 
 #[cfg(test)]
 mod tests {
+    use sim::clock::WALL_AT_START_US;
+
     use super::*;
 
     #[test]

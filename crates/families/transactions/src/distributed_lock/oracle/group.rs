@@ -7,17 +7,17 @@ use sim::{NodeId, World, cell};
 use super::{LockOracle, ON_EVERY_MEMBER};
 use crate::deadlines::BACKLOG;
 use crate::distributed_lock::registry::Roster;
-use crate::distributed_lock::{Cell, Node, REGISTRY};
+use crate::distributed_lock::{Cell, FencingToken, Node, REGISTRY};
 
 impl LockOracle {
     /// Checks that any manager that the registry could elect has a grant on its disk.
-    pub(super) fn check_members(&mut self, at: At, client: NodeId, token: u64, world: &World<Node>) {
+    pub(super) fn check_members(&mut self, at: At, client: NodeId, token: FencingToken, world: &World<Node>) {
         let exists = |node| world.node_ids().any(|id| id == node);
         if !exists(REGISTRY) {
             return;
         }
         let roster = Roster::read(world.disk(REGISTRY), world.config());
-        let stored = |member| cell!(world.disk(member), Cell::Lock).map_or(0, |lock| lock.token);
+        let stored = |member| cell!(world.disk(member), Cell::Lock).map_or(FencingToken::NONE, |lock| lock.token);
         if let Some(&member) = roster.in_sync.iter().find(|&&member| exists(member) && stored(member) < token) {
             self.board.violate_with(&ON_EVERY_MEMBER, at, |names| {
                 let (name, member_name) = (names.of(client), names.of(member));

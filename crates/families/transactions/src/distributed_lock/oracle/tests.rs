@@ -13,8 +13,8 @@ const C2: NodeId = NodeId(1);
 /// The evidence after a trace that starts with c1 holding token 7 until 5 ms.
 fn reason(property: &Property, trace: impl FnOnce(&mut LockOracle)) -> String {
     let mut oracle = LockOracle::new(Names::new(["c1", "c2"].map(String::from)), Topology::Single);
-    oracle.acquires(at(0), C1, 7, &Config::default());
-    oracle.applies(at(0), C1, 7);
+    oracle.acquires(at(0), C1, FencingToken(7), &Config::default());
+    oracle.applies(at(0), C1, FencingToken(7));
     oracle.holds[0].expires_us = 5_000;
     trace(&mut oracle);
     oracle.board.evidence(property).map(|evidence| evidence.reason.clone()).unwrap_or_default()
@@ -22,19 +22,24 @@ fn reason(property: &Property, trace: impl FnOnce(&mut LockOracle)) -> String {
 
 #[test]
 fn a_second_holder_is_rejected_only_while_the_lease_lasts() {
-    assert!(reason(&EXCLUSION, |it| it.acquires(at(3_000), C2, 8, &Config::default())).contains("c1 has 2 ms left"));
-    assert_eq!(reason(&EXCLUSION, |it| it.acquires(at(5_000), C2, 8, &Config::default())), "");
-    assert!(reason(&TWO, |it| it.acquires(at(5_000), C2, 8, &Config::default())).starts_with("c1 and c2"));
+    assert!(
+        reason(&EXCLUSION, |it| it.acquires(at(3_000), C2, FencingToken(8), &Config::default()))
+            .contains("c1 has 2 ms left")
+    );
+    assert_eq!(reason(&EXCLUSION, |it| it.acquires(at(5_000), C2, FencingToken(8), &Config::default())), "");
+    assert!(
+        reason(&TWO, |it| it.acquires(at(5_000), C2, FencingToken(8), &Config::default())).starts_with("c1 and c2")
+    );
 }
 
 #[test]
 fn old_tokens_are_rejected() {
     assert_eq!(
-        reason(&MONOTONIC, |it| it.acquires(at(5_000), C2, 7, &Config::default())),
+        reason(&MONOTONIC, |it| it.acquires(at(5_000), C2, FencingToken(7), &Config::default())),
         "c2 gets token 7 after token 7"
     );
-    assert!(reason(&FENCED, |it| it.applies(at(1), C2, 6)).ends_with("token 6 after seeing token 7"));
-    assert_eq!(reason(&FENCED, |it| it.applies(at(1), C1, 7)), "");
+    assert!(reason(&FENCED, |it| it.applies(at(1), C2, FencingToken(6))).ends_with("token 6 after seeing token 7"));
+    assert_eq!(reason(&FENCED, |it| it.applies(at(1), C1, FencingToken(7))), "");
 }
 
 #[test]

@@ -6,15 +6,15 @@ use lab::prelude::*;
 use super::{Context, LockScene, believers, cards};
 use crate::distributed_lock::lab::PACE;
 use crate::distributed_lock::oracle::Hold;
-use crate::distributed_lock::{Config, DATABASE, Msg, Node, Note, PRIMARY};
+use crate::distributed_lock::{Config, DATABASE, FencingToken, Msg, Node, Note, PRIMARY};
 
 /// An event in which a worker's `token` met a `newer` one.
 #[derive(Clone, Copy)]
 struct Incident {
     kind: Kind,
     worker: NodeId,
-    token: u64,
-    newer: u64,
+    token: FencingToken,
+    newer: FencingToken,
     at_us: u64,
 }
 

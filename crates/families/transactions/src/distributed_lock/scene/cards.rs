@@ -7,7 +7,8 @@ use super::{Context, LockScene};
 use crate::distributed_lock::database::Database;
 use crate::distributed_lock::oracle::Hold;
 use crate::distributed_lock::store::{Lock, Role};
-use crate::distributed_lock::{Cell, DATABASE, Node, Owner, Topology};
+use crate::distributed_lock::words::token_hue;
+use crate::distributed_lock::{Cell, DATABASE, FencingToken, Node, Owner, Topology};
 
 /// The tiers of a scene with a registry. Without one, each is lower by one.
 pub(super) const REGISTRY_TIER: usize = 0;
@@ -25,7 +26,7 @@ impl LockScene {
     pub(super) fn store_card(&self, node: NodeId, world: &World<Node>, names: &Names) -> Card {
         let token = lock(node, world).token;
         let holder = match owner(node, world) {
-            Some(owner) => Row::new("Holder", self.worker_name(owner.client, names)).hue(hue(token)),
+            Some(owner) => Row::new("Holder", self.worker_name(owner.client, names)).hue(token_hue(token)),
             None => Row::new("Holder", "nobody"),
         };
         let role = world.node(node).and_then(Node::lock_store).map(|store| store.role);
@@ -53,7 +54,7 @@ impl LockScene {
             };
             let due_us = world.clock(node).true_time_of(store.monotonic_expiry_us(offset_us, config), world.time_us());
             card.remark = Some(format!("{name}: {}", owner.map_or("free", |owner| names.of(owner.client))));
-            card.hue = owner.and(hue(token));
+            card.hue = owner.and(token_hue(token));
             card.timer_us =
                 (owner.is_some() && !config.bugs.no_ttl).then_some((due_us.saturating_sub(config.ttl_us), due_us));
         }
@@ -107,12 +108,12 @@ impl LockScene {
         Card {
             rows: vec![
                 Row::new("Thinks", belief).mark_if(hold.is_some_and(is_expired), Mark::Stale),
-                token_row("Fencing token", shown.map_or(0, |hold| hold.token)),
+                token_row("Fencing token", shown.map_or(FencingToken::NONE, |hold| hold.token)),
             ],
             token: shown.map(|hold| lease(hold.token, hold.expires_us, world)).or_else(|| orphaned_lease(node, world)),
             status,
             remark: Some(remark),
-            hue: held.and_then(|lease| hue(lease.token)),
+            hue: held.and_then(|lease| token_hue(lease.token)),
             in_charge: held.is_some(),
             contends,
             ..card(node, WORKER_TIER, world).role("client")
@@ -155,7 +156,7 @@ impl LockScene {
         }
 
         // Tokens are timestamps in one variant, and those do not fit.
-        let text = if token < 1_000 { format!("Rejected token {token}") } else { "Rejected old token".into() };
+        let text = if token.fits(3) { format!("Rejected token {token}") } else { "Rejected old token".into() };
         Some(Status::new(StatusKind::Done, text))
     }
 
@@ -164,15 +165,21 @@ impl LockScene {
         // A crash can undo the latest write, and then the writer is unknown.
         let writer = self.last_write.filter(|&(_, token)| token == data.written);
         let writer = writer.map(|(worker, _)| self.worker_name(worker, names)).unwrap_or_default();
-        let remark = if data.written == 0 { "database".into() } else { format!("data: token {}", data.written) };
+        let remark = if data.written == FencingToken::NONE {
+            "database".into()
+        } else {
+            format!("data: token {}", data.written)
+        };
         Card {
             rows: vec![
                 token_row("Highest token", data.highest),
-                Row::new("Last write", writer).hue(hue(data.written)).mark_if(data.written < data.highest, Mark::Wrong),
+                Row::new("Last write", writer)
+                    .hue(token_hue(data.written))
+                    .mark_if(data.written < data.highest, Mark::Wrong),
             ],
             status: self.rejection_status(world),
             remark: Some(shortened(&remark)),
-            hue: world.node(DATABASE).and(hue(data.written)),
+            hue: world.node(DATABASE).and(token_hue(data.written)),
             ..card(DATABASE, DATABASE_TIER, world).role("resource")
         }
     }
@@ -185,8 +192,8 @@ fn card(node: NodeId, tier: usize, world: &World<Node>) -> Card {
 }
 
 /// Token 0 means that there is none.
-fn token_row(label: &'static str, token: u64) -> Row {
-    Row::new(label, if token == 0 { String::new() } else { token.to_string() }).hue(hue(token))
+fn token_row(label: &'static str, token: FencingToken) -> Row {
+    Row::new(label, if token == FencingToken::NONE { String::new() } else { token.to_string() }).hue(token_hue(token))
 }
 
 /// Returns the lease that a store still keeps for a crashed worker.
@@ -203,7 +210,7 @@ pub(super) fn orphaned_lease(worker: NodeId, world: &World<Node>) -> Option<Toke
     })
 }
 
-fn lease(token: u64, expires_us: u64, world: &World<Node>) -> Token {
+fn lease(token: FencingToken, expires_us: u64, world: &World<Node>) -> Token {
     let left_us = expires_us.saturating_sub(world.time_us());
     let from_us = expires_us.saturating_sub(world.config().ttl_us);
     Token {
@@ -213,7 +220,7 @@ fn lease(token: u64, expires_us: u64, world: &World<Node>) -> Token {
         } else {
             "lease expired".into()
         },
-        hue: hue(token),
+        hue: token_hue(token),
         valid: left_us > 0,
     }
 }

@@ -12,7 +12,7 @@ use sim::Map;
 
 use super::lab::LockLab;
 use super::oracle::Hold;
-use super::{Answer, Config, DATABASE, Msg, Node, Note, PRIMARY, REGISTRY, REPLICA, Topology};
+use super::{Answer, Config, DATABASE, FencingToken, Msg, Node, Note, PRIMARY, REGISTRY, REPLICA, Topology};
 use crate::distributed_lock::lab::PACE;
 use callouts::Callouts;
 use group::LastChange;
@@ -30,7 +30,7 @@ struct Pause {
 #[derive(Clone, Copy)]
 struct Rejection {
     worker: NodeId,
-    token: u64,
+    token: FencingToken,
     at_us: u64,
 }
 
@@ -40,9 +40,9 @@ pub(super) struct LockScene {
     store_count: u32,
     pauses: Map<NodeId, Pause>,
     /// The worker and the token of the latest write that the database applied.
-    last_write: Option<(NodeId, u64)>,
+    last_write: Option<(NodeId, FencingToken)>,
     /// The database's highest token when it last rejected a write.
-    fence: u64,
+    fence: FencingToken,
     last_rejection: Option<Rejection>,
     callouts: Callouts,
     last_change: LastChange,
@@ -60,7 +60,7 @@ impl LockScene {
             store_count: config.store_count(),
             pauses: Map::new(),
             last_write: None,
-            fence: 0,
+            fence: FencingToken::NONE,
             last_rejection: None,
             callouts: Callouts::default(),
             last_change: LastChange::default(),
@@ -235,9 +235,9 @@ impl SceneModel<LockLab> for LockScene {
             }
             Msg::Answer(Answer { round: 0, token: None, .. }) => MessageLabel::new("taken"),
             Msg::Answer(Answer { token: None, .. }) => MessageLabel::new("not yours"),
-            Msg::Write(token @ ..100_000) => MessageLabel::new(format!("write, token {token}")),
+            Msg::Write(token) if token.fits(5) => MessageLabel::new(format!("write, token {token}")),
             Msg::Write(token) => MessageLabel::new(format!("write {token}")),
-            Msg::Rejected(token) if token < self.fence && self.fence < 100 => {
+            Msg::Rejected(token) if token < self.fence && token.fits(2) && self.fence.fits(2) => {
                 MessageLabel::new(format!("rejected: {token} < {}", self.fence))
             }
             Msg::Rejected(_) => MessageLabel::new("token too old"),
