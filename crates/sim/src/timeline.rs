@@ -201,6 +201,8 @@ pub struct Timeline<P: Protocol, O> {
     /// The records of the initial boots, which precede the first keyframe.
     boots: RecordCache<P>,
     reader: RefCell<Option<Reader<P>>>,
+    /// The position of the latest [`Timeline::bookmark`], and its branch.
+    bookmark: Option<(BranchId, Rc<Driver<P, O>>)>,
     timed_pauses: Vec<TimedPause>,
 }
 
@@ -233,6 +235,7 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
             driver,
             boots,
             reader: RefCell::new(None),
+            bookmark: None,
             timed_pauses: Vec::new(),
         }
     }
@@ -435,10 +438,21 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         }
     }
 
+    /// Takes a snapshot of the current position, so that a [`seek`](Self::seek) back to it replays nothing. This replaces the
+    /// previous bookmark.
+    pub fn bookmark(&mut self) {
+        self.bookmark = Some((self.current, Rc::new(self.driver.clone())));
+    }
+
     /// Seeks forward or backward to `time_us`, just after everything that is due at that time.
     pub fn seek(&mut self, time_us: u64) {
         let restore = if time_us < self.world().time_us() { Restore::Always } else { Restore::IfAhead };
-        self.restore_keyframe(restore, |world| world.time_us() <= time_us);
+        match &self.bookmark {
+            Some((branch, driver)) if *branch == self.current && driver.world.time_us() == time_us => {
+                self.driver = (**driver).clone();
+            }
+            _ => self.restore_keyframe(restore, |world| world.time_us() <= time_us),
+        }
 
         // The records just before the target are usually read next, so during a long replay, keep a reader between
         // `RECENT_STEPS` and `2 * RECENT_STEPS` steps behind the driver. After a short replay, the existing reader is
@@ -531,6 +545,10 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         };
         self.branches.push(branch);
         self.current = BranchId((self.branches.len() - 1) as u32);
+        // The new branch's own records are read first, and need no replay from a keyframe.
+        if self.reader.get_mut().is_some() {
+            self.reader.replace(Some(self.reader_at(&self.driver, 0)));
+        }
     }
 
     /// Starts a branch with a new command list, and seeks to the latest keyframe that the new branch shares with the
@@ -598,6 +616,7 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         self.driver = (*newest).clone();
         // The reader may have cached records from the discarded future.
         self.reader.replace(None);
+        self.bookmark = None;
         self.forget_undone_pauses();
         self.run_until(now_us);
         true

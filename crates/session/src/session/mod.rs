@@ -304,6 +304,11 @@ impl Session {
         self.sync_spans();
     }
 
+    /// Remembers the present moment, so that a [`seek`](Self::seek) back to it is quick.
+    pub fn bookmark(&mut self) {
+        self.core.bookmark();
+    }
+
     /// Executes a command now. In the past, this starts a branch.
     pub fn execute(&mut self, command: &NamedCommand) -> Result<(), InputError> {
         self.execute_resolved(self.resolve(command)?)
@@ -592,7 +597,7 @@ impl Session {
         if self.run.is_recording() {
             return Err(InputError::new("", "This is the recording of a test, so it cannot be changed"));
         }
-        if self.core.command_times_us().len() + more > commands::COMMANDS_MAX {
+        if self.core.command_count() + more > commands::COMMANDS_MAX {
             return Err(InputError::new("", format!("a run takes at most {} commands", commands::COMMANDS_MAX)));
         }
         Ok(())

@@ -293,7 +293,8 @@ impl Session {
     }
 
     /// Returns a step's record, or `None` if this branch has not reached it.
-    pub(crate) fn look(&self, step: u64) -> Option<PlainRecord> {
+    #[must_use]
+    pub fn look(&self, step: u64) -> Option<PlainRecord> {
         self.core.look(step, &self.names, self.run.entry.info)
     }
 }

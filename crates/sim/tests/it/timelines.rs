@@ -41,6 +41,8 @@ enum Move {
     SeekStep(u64),
     Step(u8),
     RunUntil(u64),
+    /// Sets a bookmark, plays on for this long, and seeks back.
+    LookAhead(u64),
 }
 
 fn movement() -> impl Strategy<Value = Move> {
@@ -49,6 +51,7 @@ fn movement() -> impl Strategy<Value = Move> {
         2 => (0u64..1_000).prop_map(Move::SeekStep),
         2 => (1u8..20).prop_map(Move::Step),
         1 => (0..END_US).prop_map(Move::RunUntil),
+        1 => (0..END_US).prop_map(Move::LookAhead),
     ]
 }
 
@@ -62,6 +65,12 @@ fn perform(timeline: &mut ToyTimeline, movement: &Move) {
             }
         }
         Move::RunUntil(time_us) => timeline.run_until(time_us),
+        Move::LookAhead(length_us) => {
+            let start_us = timeline.world().time_us();
+            timeline.bookmark();
+            timeline.run_until(END_US.min(start_us + length_us));
+            timeline.seek(start_us);
+        }
     }
 }
 
@@ -94,6 +103,7 @@ proptest! {
                     prop_assert_eq!(time_us, reference.log[step as usize - 1].time_us);
                 }
                 Move::Step(_) => {}
+                Move::LookAhead(_) => prop_assert_eq!(step, steps_until(time_us)),
                 Move::RunUntil(target_us) => prop_assert!(time_us >= target_us),
             }
         }

@@ -134,6 +134,8 @@ pub trait Core {
     fn course(&self, branch: BranchId, names: &Names) -> (Vec<Stamped<Value>>, u64);
     /// Returns a number that changes whenever a branch's commands do, or another branch becomes the current one.
     fn commands_revision(&self) -> u64;
+    /// Returns the number of the current branch's applied and scheduled commands.
+    fn command_count(&self) -> usize;
     /// Returns the times of the current branch's applied and scheduled commands, in µs.
     fn command_times_us(&self) -> Vec<u64>;
 
@@ -146,6 +148,8 @@ pub trait Core {
     fn next_pick(&mut self, horizon_us: u64) -> Option<&mut MessageId>;
     fn seek_step(&mut self, step: u64);
     fn seek(&mut self, time_us: u64);
+    /// See [`sim::Timeline::bookmark`].
+    fn bookmark(&mut self);
     /// Applies a command now. Fails if it requests an operation that the lab does not have.
     fn apply(&mut self, command: Command<Value>, names: &Names, info: &LabInfo) -> Result<(), InputError>;
     /// Whether setting a parameter to `value` would change it.

@@ -192,6 +192,10 @@ impl<L: Lab> Core for TypedCore<L> {
         self.commands_revision
     }
 
+    fn command_count(&self) -> usize {
+        self.timeline.commands().len()
+    }
+
     fn command_times_us(&self) -> Vec<u64> {
         self.timeline.commands().iter().map(|stamped| stamped.at_us).collect()
     }
@@ -218,6 +222,10 @@ impl<L: Lab> Core for TypedCore<L> {
 
     fn seek(&mut self, time_us: u64) {
         self.timeline_to_move().seek(time_us);
+    }
+
+    fn bookmark(&mut self) {
+        self.timeline.bookmark();
     }
 
     fn apply(&mut self, command: Command<Value>, names: &Names, info: &LabInfo) -> Result<(), InputError> {
