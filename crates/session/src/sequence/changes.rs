@@ -110,7 +110,7 @@ impl<'a> ChangeFilter<'a> {
                 change.before.is_some() && state.text.split_once(": ").is_some_and(|(_, entry)| self.is_entry(entry))
             }
             Slot::Status => {
-                let has_bar = self.trace.requests.iter().any(|request| request.client == change.node);
+                let has_bar = self.trace.clients.contains(&change.node);
                 !(is_client && has_bar && state.span == Some(SpanKind::Band(Tone::Waiting)))
             }
         }

@@ -1,5 +1,7 @@
 //! Lists the selected parts of a trace in the order of time. Each arrow has a departure and an arrival.
 
+use std::collections::BTreeSet;
+
 use lab::clients::Service;
 use lab::narration::commands::{capital, describe_link_change};
 use render::layout::annotations::Subject;
@@ -49,6 +51,8 @@ pub fn list(
     let mut nodes = participants(trace, selection, steps);
     sort_as_listed(&mut nodes, trace, listed_names);
     let lifelines = nodes.iter().filter_map(|node| trace.nodes.get(node)).map(|it| it.lifeline.clone()).collect();
+    let drawn_messages = trace.messages.iter().zip(&selection.counts).filter(|(_, count)| count.is_drawn);
+    let request_ends = trace.requests.iter().enumerate().filter_map(|(index, request)| Some((request.ended?, index)));
     let mut lister = Lister {
         tracer,
         selection,
@@ -62,6 +66,9 @@ pub fn list(
         barrier: Barrier::None,
         open_spans: Map::new(),
         arrivals: Set::new(),
+        drawn_origins: drawn_messages.map(|(message, _)| trace.origin(message.sent)).collect(),
+        request_ends: request_ends.collect(),
+        cut_links: None,
     };
 
     let mut violations = tracer.session.core().spans().violations();
@@ -166,6 +173,12 @@ struct Lister<'a> {
     open_spans: Map<SpanKey, usize>,
     /// The arrows under way, by the step in which they end and their index.
     arrivals: Set<(usize, usize)>,
+    /// The steps that send a message which an arrow stands for.
+    drawn_origins: BTreeSet<usize>,
+    /// The step in which each request ends, and its index.
+    request_ends: BTreeSet<(usize, usize)>,
+    /// The links that were cut after the latest command.
+    cut_links: Option<&'a [(usize, usize)]>,
 }
 
 impl Lister<'_> {
@@ -253,7 +266,8 @@ impl Lister<'_> {
                 _ => Barrier::Command,
             });
             let first_line = self.events.len();
-            let has_drawn_cut = self.update_cuts(cut_links);
+            let has_other_cuts = self.cut_links.replace(cut_links) != Some(cut_links);
+            let has_drawn_cut = has_other_cuts && self.update_cuts(cut_links);
             let first_remark = self.events.len();
             if self.now > 0 && !has_drawn_cut {
                 self.add_command(command);
@@ -264,12 +278,11 @@ impl Lister<'_> {
                 self.events[first_line..].rotate_left(first_remark - first_line);
             }
         }
-        for (index, request) in
-            trace.requests.iter().enumerate().filter(|(_, it)| it.began == self.now).collect::<Vec<_>>()
+        if let Some(index) = trace.request_begun_in(self.now)
+            && trace.requests[index].ended != Some(self.now)
+            && let Some(lifeline) = self.lifeline(trace.requests[index].client)
         {
-            if let Some(lifeline) = self.lifeline(request.client).filter(|_| request.ended != Some(self.now)) {
-                self.begin_span(SpanKey::Request(index), lifeline, SpanKind::Request);
-            }
+            self.begin_span(SpanKey::Request(index), lifeline, SpanKind::Request);
         }
 
         while let Some(&(step, arrow)) = self.arrivals.iter().next().filter(|(step, _)| *step == self.now) {
@@ -286,9 +299,9 @@ impl Lister<'_> {
         for State { text, tone, .. } in step.chips() {
             self.push_chip(step.node.unwrap_or(usize::MAX), text.clone(), *tone);
         }
-        for (index, request) in
-            trace.requests.iter().enumerate().filter(|(_, it)| it.ended == Some(self.now)).collect::<Vec<_>>()
-        {
+        while let Some(&(_, index)) = self.request_ends.first().filter(|(step, _)| *step == self.now) {
+            self.request_ends.pop_first();
+            let request = &trace.requests[index];
             self.end_span(SpanKey::Request(index));
             // A refusal, or a chip such as "Stale read" or "Crashed", says more than the result of a single request.
             let is_fault =
@@ -345,13 +358,20 @@ impl Lister<'_> {
         let has_heading = self.story_step.is_some_and(|step| !self.steps[step].heading.is_empty());
         match command {
             Command::Request { node, op } => {
-                let mut drawn = trace.messages.iter().zip(&self.selection.counts).filter(|(_, count)| count.is_drawn);
                 let step = &trace.steps[self.now];
-                let has_mark = drawn.any(|(message, _)| trace.origin(message.sent) == self.now)
+                let has_mark = self.drawn_origins.contains(&self.now)
                     || step.has_chips()
                     || step.changes.iter().any(|it| it.node == node.index() && self.selection.changes.is_drawn(it));
+                // A server that only passes a request on to a hidden node has no part in the story.
+                let sent = trace.sent_in(self.now);
+                let is_relay = trace.nodes.get(&node.index()).is_some_and(|it| it.lifeline.kind != NodeKind::Client)
+                    && !sent.is_empty()
+                    && sent.iter().all(|message| trace.is_hidden(message.to));
                 let id = crate::operation::id_of(op);
-                if !has_mark && let Some(info) = session.run_as_opened().entry.info.ops.iter().find(|it| it.id == id) {
+                if !has_mark
+                    && !is_relay
+                    && let Some(info) = session.run_as_opened().entry.info.ops.iter().find(|it| it.id == id)
+                {
                     let (text, tone) = match step.refusal {
                         Some(reason) => (format!("{}: refused, because {reason}", info.title), Tone::Bad),
                         None => (info.title.to_owned(), Tone::Plain),
@@ -585,8 +605,8 @@ impl Lister<'_> {
 
         let waited_us = next.row.time_us - previous.row.time_us;
         // Background traffic is drawn once, but goes on.
-        let is_meanwhile = |step: usize| step <= self.now && trace.steps[step].time_us > previous.row.time_us;
-        let is_busy = trace.background_results.iter().filter(|it| is_meanwhile(it.step)).count() > 1;
+        let results = &trace.background_results[..trace.background_results.partition_point(|it| it.step <= self.now)];
+        let is_busy = results.iter().nth_back(1).is_some_and(|it| trace.steps[it.step].time_us > previous.row.time_us);
         if previous.row.step.is_some() && !is_busy && waited_us >= least_ms * session.second_us() / 1_000 {
             let text = session.renames().reword(&format!("{} later", view::duration(waited_us)));
             let mut row = Row { content: Content::Gap(text), ..next.row.clone() };

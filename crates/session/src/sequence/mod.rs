@@ -27,19 +27,22 @@ mod trace;
 use lab::InputError;
 use render::layout::annotations::{Annotations, StillMarks};
 use render::layout::reveal::Reveal;
-use sim::Command;
+use sim::{Command, Set};
 use view::Stage;
 use view::lens::sequence::{ARROWS_MAX, LIFELINES_MAX, Sequence};
 
 use crate::run::Run;
 use crate::session::Session;
+use changes::ChangeFilter;
+use events::Event;
 pub use live::LiveSequence;
-use trace::Tracer;
+use trace::{Trace, Tracer};
 
 /// The most simulation steps that a story's diagram covers.
 const STEPS_MAX: usize = 60_000;
-/// The most kinds of message that an error names.
+/// The most kinds of message, and the most nodes, that an error offers to hide.
 const KINDS_MAX: usize = 3;
+const HIDDEN_NAMES_MAX: usize = 8;
 
 /// A story to draw.
 pub struct Story<'a> {
@@ -70,7 +73,6 @@ pub struct StoryStep {
 /// Fails if the lab has no network, or the diagram would be too large. The error names what to hide.
 pub fn of_story(story: &Story<'_>) -> Result<Sequence, InputError> {
     let info = story.run.entry.info;
-    let refusal = |problem: String| InputError::new("", problem);
     if !info.has_network() {
         return Err(refusal(format!("{} runs on one machine, so it has no sequence diagram", info.id)));
     }
@@ -84,11 +86,17 @@ pub fn of_story(story: &Story<'_>) -> Result<Sequence, InputError> {
                     "a sequence diagram covers at most {STEPS_MAX} events; shorten the story, or begin later with `start here`"
                 )));
             }
+            // A large cluster is slow to trace, so this does not wait for the end.
+            if tracer.trace.steps.len().is_power_of_two() && nodes_with_states(&tracer.trace) > 2 * LIFELINES_MAX {
+                return Err(refusal(format!(
+                    "this sequence diagram has over {LIFELINES_MAX} lifelines, which is the limit; use fewer nodes"
+                )));
+            }
         }
         tracer.wait_until(step.end_us.saturating_sub(1));
     }
 
-    let sequence = diagram(&tracer, &story.steps, story.listed_names);
+    let (sequence, events) = list(&tracer, &story.steps, story.listed_names);
     if sequence.arrows.len() > ARROWS_MAX {
         let count = sequence.arrows.len();
         return Err(refusal(format!(
@@ -99,17 +107,40 @@ pub fn of_story(story: &Story<'_>) -> Result<Sequence, InputError> {
     if sequence.lifelines.len() > LIFELINES_MAX {
         let count = sequence.lifelines.len();
         let extra: Vec<&str> = sequence.lifelines[LIFELINES_MAX..].iter().map(|it| it.name.as_str()).collect();
+        let advice = match extra.len() {
+            ..=HIDDEN_NAMES_MAX => format!(", or add a line such as `hide {}`", extra.join(", ")),
+            _ => String::new(),
+        };
         return Err(refusal(format!(
-            "this sequence diagram has {count} lifelines, and the limit is {LIFELINES_MAX}; use fewer nodes, or add a line such as `hide {}`",
-            extra.join(", ")
+            "this sequence diagram has {count} lifelines, and the limit is {LIFELINES_MAX}; use fewer nodes{advice}"
         )));
     }
-    Ok(sequence)
+    Ok(with_rows(sequence, events, &tracer))
+}
+
+fn refusal(problem: String) -> InputError {
+    InputError::new("", problem)
+}
+
+/// The number of nodes that have had a change of state which would be drawn.
+fn nodes_with_states(trace: &Trace) -> usize {
+    let filter = ChangeFilter::new(trace, &vec![0; trace.steps.len()]);
+    let changes = trace.steps[1..].iter().flat_map(|step| step.changes.iter().filter(|it| Some(it.node) == step.node));
+    changes.filter(|change| filter.is_drawn(change)).map(|change| change.node).collect::<Set<_>>().len()
 }
 
 fn diagram(tracer: &Tracer, steps: &[StoryStep], listed_names: &[String]) -> Sequence {
+    let (sequence, events) = list(tracer, steps, listed_names);
+    with_rows(sequence, events, tracer)
+}
+
+/// The diagram without its rows, and the events that become its rows.
+fn list(tracer: &Tracer, steps: &[StoryStep], listed_names: &[String]) -> (Sequence, Vec<Event>) {
     let selection = select::select(&tracer.trace, steps, tracer.session.reveal());
-    let (sequence, events) = events::list(tracer, &selection, steps, listed_names);
+    events::list(tracer, &selection, steps, listed_names)
+}
+
+fn with_rows(sequence: Sequence, events: Vec<Event>, tracer: &Tracer) -> Sequence {
     let (_, usual_latency_us) = tracer.session.core().net().cluster().link.latency_us;
     Sequence { rows: order::rows(&sequence, events, usual_latency_us), ..sequence }
 }

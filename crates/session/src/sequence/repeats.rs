@@ -120,16 +120,15 @@ pub fn count(trace: &Trace, story_steps: &[usize], parents: &[Option<usize>], re
 
 /// Whether a step is a command after which the background traffic may differ. A client's request is only more of it.
 fn may_change_traffic(trace: &Trace, step: usize) -> bool {
-    let is_work = trace.requests.iter().any(|request| request.began == step);
     match &trace.steps[step].trigger {
         Trigger::Command(Command::Message { .. }, _) => false,
-        Trigger::Command(..) => !is_work && trace.steps[step].refusal.is_none(),
+        Trigger::Command(..) => trace.request_begun_in(step).is_none() && trace.steps[step].refusal.is_none(),
         _ => false,
     }
 }
 
 /// The retries that a fault stops behind a request's client are not its attempts, so fewer of them get an arrow each.
 fn attempts_max(trace: &Trace, message: &Message) -> usize {
-    let is_clients = trace.requests.iter().any(|request| request.client == message.from);
+    let is_clients = trace.clients.contains(&message.from);
     if message.fate == Fate::Lost && !is_clients { LOST_RETRIES_MAX } else { ATTEMPTS_MAX }
 }

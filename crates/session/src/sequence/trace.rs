@@ -30,6 +30,8 @@ pub struct Trace {
     pub steps: Vec<Step>,
     pub messages: Vec<Message>,
     pub requests: Vec<Request>,
+    /// The nodes that have made those requests.
+    pub clients: Set<usize>,
     pub nodes: Map<usize, Participant>,
     /// The rows of cards that hold data, by node: those that a message's value leaves or lands in, and the lesson's.
     pub data_rows: Set<(usize, usize)>,
@@ -143,6 +145,8 @@ pub struct Tracer {
     pub session: Session,
     pub trace: Trace,
     in_flight: Map<MessageId, usize>,
+    /// The indexes of the requests that have not ended.
+    open_requests: Vec<usize>,
     /// The present states of each node.
     states: Map<usize, Vec<(Slot, State)>>,
     /// The subject and the text of each milestone since the latest command.
@@ -160,6 +164,7 @@ impl Tracer {
             session,
             trace: Trace::default(),
             in_flight: Map::new(),
+            open_requests: Vec::new(),
             states: Map::new(),
             milestones: Set::new(),
         };
@@ -316,8 +321,7 @@ impl Tracer {
 
     /// Whether the latest command only follows from another one, as a link's latency does from a move.
     fn is_implied(&self) -> bool {
-        let latest = self.session.applied().checked_sub(1);
-        latest.is_some_and(|index| self.session.core().command_roles().get(index).is_some_and(|role| role.is_implied()))
+        self.session.core().distances().role().is_implied()
     }
 
     fn end_message(&mut self, id: MessageId, fate: Fate) -> Option<usize> {
@@ -343,10 +347,11 @@ impl Tracer {
         }
 
         for completion in &completions {
+            let requests = &mut self.trace.requests;
             let is_owner =
-                |it: &&mut Request| it.client == completion.flow.client.index() && it.waiting.contains(&completion.id);
-            match self.trace.requests.iter_mut().find(is_owner) {
-                Some(request) => request.results.push((completion.service, step)),
+                |it: &Request| it.client == completion.flow.client.index() && it.waiting.contains(&completion.id);
+            match self.open_requests.iter().find(|&&index| is_owner(&requests[index])) {
+                Some(&index) => requests[index].results.push((completion.service, step)),
                 None => self.trace.background_results.push(BackgroundResult {
                     client: completion.flow.client.index(),
                     began_us: record.time_us - completion.latency_us,
@@ -355,11 +360,13 @@ impl Tracer {
             }
         }
         // A client may also withdraw work, which then has no result.
-        for request in self.trace.requests.iter_mut().filter(|request| request.ended.is_none()) {
+        for &index in &self.open_requests {
+            let request = &mut self.trace.requests[index];
             let waiting = self.session.ask(&WaitingWork(NodeId(request.client as u32))).unwrap_or_default();
             request.waiting.retain(|id| waiting.contains(id));
             request.ended = request.waiting.is_empty().then_some(step);
         }
+        self.open_requests.retain(|&index| self.trace.requests[index].ended.is_none());
     }
 
     fn refusal(&self, step: u64) -> Option<&'static str> {
@@ -379,21 +386,23 @@ impl Tracer {
         if units > 0 {
             let began = self.trace.steps.len();
             let request = Request { client: client.index(), began, ended: None, results: Vec::new(), waiting: ids };
+            self.open_requests.push(self.trace.requests.len());
+            self.trace.clients.insert(client.index());
             self.trace.requests.push(request);
         }
     }
 
     /// Compares the stage with the previous one.
     fn read_changes(&mut self) -> Vec<Change> {
-        let stage = self.session.revealed_stage();
+        let stage = self.session.revealed_nodes();
         let step = self.trace.steps.len();
         let mut changes = Vec::new();
         for (index, (id, shown)) in self.session.core().net().node_ids().zip(&stage.nodes).enumerate() {
             let node = id.index();
             if !self.trace.nodes.contains_key(&node) {
-                let name = if shown.identity.name.is_empty() { &shown.id } else { &shown.identity.name };
+                let name = self.lifeline_name(node, shown);
                 let participant = Participant {
-                    lifeline: Lifeline { id: shown.id.clone(), name: name.clone(), kind: shown.identity.kind },
+                    lifeline: Lifeline { id: shown.id.clone(), name, kind: shown.identity.kind },
                     tier: stage.scene.as_ref().and_then(|scene| scene.card(index)).map_or(0, |card| card.tier),
                     is_hidden: shown.is_hidden,
                     is_named: self.session.run_as_opened().custom_names.pairs().iter().any(|(id, _)| *id == shown.id),
@@ -438,6 +447,12 @@ impl Tracer {
             self.states.insert(node, now);
         }
         changes
+    }
+
+    /// A node's name on the stage, or else its id. Several nodes may share the lab's word for them, such as "Server".
+    fn lifeline_name(&self, node: usize, shown: &view::Node) -> String {
+        let has_own_name = shown.is_renamed || self.session.subjects()[node] != shown.id;
+        if has_own_name && !shown.identity.name.is_empty() { &shown.identity.name } else { &shown.id }.clone()
     }
 
     /// The marks that a lab puts on its space-time diagram.
@@ -488,9 +503,9 @@ impl Tracer {
             }
             Some(Clock::Lamport) => stamp.lamport.map(|time| time.to_string()).unwrap_or_default(),
             Some(Clock::Hybrid) => {
-                stamp.hybrid.map(|(us, count)| format!("{} ms + {count}", us / 1_000)).unwrap_or_default()
+                stamp.hybrid.map(|(us, count)| format!("{} ms + {count}", us.div_euclid(1_000))).unwrap_or_default()
             }
-            Some(Clock::Wall) => stamp.wall_us.map(|us| format!("{} ms", us / 1_000)).unwrap_or_default(),
+            Some(Clock::Wall) => stamp.wall_us.map(|us| format!("{} ms", us.div_euclid(1_000))).unwrap_or_default(),
             Some(Clock::Vector) | None => String::new(),
         }
     }
@@ -510,6 +525,18 @@ impl Trace {
                 _ => return step,
             }
         }
+    }
+
+    /// The index of the request that a step begins.
+    pub fn request_begun_in(&self, step: usize) -> Option<usize> {
+        self.requests.binary_search_by_key(&step, |request| request.began).ok()
+    }
+
+    /// The messages that a step sends.
+    pub fn sent_in(&self, step: usize) -> &[Message] {
+        let from = self.messages.partition_point(|message| message.sent < step);
+        let until = self.messages.partition_point(|message| message.sent <= step);
+        &self.messages[from..until]
     }
 
     /// The message whose arrival a step reacts to.
@@ -553,10 +580,9 @@ impl Trace {
         let has_asked_sender =
             || self.messages[..index].iter().rev().any(|it| is_question(it) && it.to == message.from);
         let has_begun = || self.messages_behind(message.sent, 0).any(|other| is_question(&self.messages[other]));
-        let is_sibling =
-            |other: &&Message| (other.sent, other.kind, other.from) == (message.sent, message.kind, message.from);
-        let is_broadcast =
-            || self.messages.iter().filter(is_sibling).any(|it| it.to != message.to && it.label == message.label);
+        let is_sibling = |other: &&Message| (other.kind, other.from) == (message.kind, message.from);
+        let mut siblings = self.sent_in(message.sent).iter().filter(is_sibling);
+        let mut is_broadcast = || siblings.any(|it| it.to != message.to && it.label == message.label);
         message.is_reply && !is_broadcast() && (has_asked_sender() || has_begun())
     }
 

@@ -17,6 +17,13 @@ use super::Session;
 /// Above this many links, the stage hides the idle ones, which would obscure everything else.
 const LINKS_SHOWN_MAX: usize = 500;
 
+/// Whether a stage has its links and the sides that follow from them. In a large cluster, they take most of its time.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Links {
+    Listed,
+    Omitted,
+}
+
 impl Session {
     /// The nodes and parts that pictures of this session show.
     #[must_use]
@@ -38,10 +45,21 @@ impl Session {
         stage
     }
 
+    /// Like [`Self::revealed_stage`], for a caller that reads only the nodes and their cards.
+    pub(crate) fn revealed_nodes(&self) -> Stage {
+        let mut stage = self.worded_stage(Links::Omitted);
+        self.reveal.apply(&mut stage);
+        stage
+    }
+
     /// Builds the whole stage.
     #[must_use]
     pub fn stage(&self) -> Stage {
-        let mut stage = self.stage_with(&self.scene_names);
+        self.worded_stage(Links::Listed)
+    }
+
+    fn worded_stage(&self, links: Links) -> Stage {
+        let mut stage = self.stage_with(&self.scene_names, links);
         self.reword_stage(&mut stage);
         if let Some(scene) = &mut stage.scene
             && (self.renames.has_wording() || self.reveal.versions.is_some() || self.reveal.annotations.still.is_some())
@@ -52,11 +70,11 @@ impl Session {
     }
 
     pub(super) fn stage_without_custom_names(&self) -> Stage {
-        self.stage_with(&self.names)
+        self.stage_with(&self.names, Links::Listed)
     }
 
     /// Builds the stage with these names in its texts.
-    fn stage_with(&self, names: &Names) -> Stage {
+    fn stage_with(&self, names: &Names, links: Links) -> Stage {
         let net = self.core.net();
         let time_us = net.time_us();
         let node = |id: NodeId| Node {
@@ -69,19 +87,19 @@ impl Session {
         };
         // Stage indices are contiguous, while node ids can have gaps.
         let shown: Vec<NodeId> = net.node_ids().collect();
-        let place = |node: NodeId| shown.binary_search(&node).expect("links join machines that are there");
         let both = |from: NodeId, to: NodeId| Some((shown.binary_search(&from).ok()?, shown.binary_search(&to).ok()?));
-        let pairs = net.node_ids().flat_map(|a| net.node_ids().filter(move |b| a < *b).map(move |b| (a, b)));
+        let linked = if links == Links::Listed { &shown[..] } else { &[] };
+        let pairs = (0..linked.len()).flat_map(|a| (a + 1..linked.len()).map(move |b| (a, b)));
         let mut stage = Stage {
             time_us,
             nodes: net.node_ids().map(node).collect(),
             links: pairs
                 .map(|(a, b)| Link {
-                    a: place(a),
-                    b: place(b),
-                    forward: net.link_up(a, b),
-                    backward: net.link_up(b, a),
-                    held: net.link_held_by_command(a, b) || net.link_held_by_command(b, a),
+                    a,
+                    b,
+                    forward: net.link_up(shown[a], shown[b]),
+                    backward: net.link_up(shown[b], shown[a]),
+                    held: net.link_held_by_command(shown[a], shown[b]) || net.link_held_by_command(shown[b], shown[a]),
                 })
                 .collect(),
             messages: self
