@@ -125,7 +125,9 @@ impl Still {
     /// Takes the session that [`Self::play`] returned back to the claim that a scenario's step has waited for, or else to
     /// the first violation within the step. By the end of the step, the cluster has often moved on.
     pub fn rewind_to_evidence(&self, session: &mut Session) {
-        let violation = self.step.as_ref().and_then(|step| session.violation_since(step.base_step + 1));
+        // A ring compares the two ends of a step. A needless move is found when a change starts, before any key has moved.
+        let step = self.step.as_ref().filter(|_| self.view(None) != Picture::Ring);
+        let violation = step.and_then(|step| session.violation_since(step.base_step + 1));
         if self.reveal.sequence.is_none()
             && let Some(time_us) = self.described_us.or(violation.map(|violation| violation.time_us))
         {

@@ -40,6 +40,7 @@ pub(crate) mod plan;
 mod queue;
 pub(crate) mod regions;
 pub mod reveal;
+pub mod ring_baseline;
 pub(crate) mod routes;
 mod search;
 pub(crate) mod shelf_window;

@@ -15,6 +15,7 @@ use view::sides::Sides;
 use view::{Condition, Node, Picture, Renames, Stage, Wording};
 
 use super::annotations::Annotations;
+use super::ring_baseline::RingBaseline;
 
 /// A part of a picture that can be shown or hidden.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -203,6 +204,8 @@ pub struct Reveal {
     pub names_keys: bool,
     /// If set, a ring is drawn with discs and arrows.
     pub ring_figure: Option<RingFigure>,
+    /// If set, a ring counts the keys that have moved since then.
+    pub ring_baseline: Option<RingBaseline>,
     /// Whether a diagram without timestamps keeps its ordinary look, which has room for long and busy runs.
     pub keeps_full_diagram: bool,
     /// Whether [`Part::Comparison`] skips the messages that no command sent, such as automatic replies.
@@ -226,6 +229,7 @@ impl Reveal {
             shows_majority: false,
             names_keys: false,
             ring_figure: None,
+            ring_baseline: None,
             keeps_full_diagram: false,
             compares_requests_only: false,
         }

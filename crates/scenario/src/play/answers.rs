@@ -77,11 +77,11 @@ fn answering_servers(playhead: &Playhead, attempt: &Attempt, base_step: u64) -> 
     let Some(end) = attempt.end else { return Vec::new() };
     let mut answers = Vec::new();
     for step in base_step + 1..=playhead.session.step_count() {
-        let Some(event) = playhead.session.event(step) else { continue };
-        if event["time_us"].as_u64().unwrap_or(0) > end.time_us {
+        let Some(record) = playhead.session.look(step) else { continue };
+        if record.time_us > end.time_us {
             break;
         }
-        let delivery = Delivery::of(&event, &playhead.cast);
+        let delivery = Delivery::of(&record);
         answers.extend(delivery.filter(|it| it.time_us >= attempt.at_us && it.to == attempt.node));
     }
 

@@ -20,7 +20,11 @@ impl Playhead {
     /// The ring as the picture shows it, with a key looked up or none.
     pub fn ring(&self, key: Option<&str>) -> Result<Ring, Problem> {
         let ring = self.session.ask(&Query { known: None, key: key.map(str::to_owned) });
-        ring.ok_or_else(|| Problem::new("this lab has no ring"))
+        let ring = ring.ok_or_else(|| Problem::new("this lab has no ring"))?;
+        Ok(match self.history.earlier_rings.baseline(ring.epoch) {
+            Some(baseline) => baseline.apply(&ring),
+            None => ring,
+        })
     }
 
     pub fn owner_in(&self, ring: &Ring, key: &Key) -> Option<MemberId> {

@@ -3,7 +3,7 @@
 use super::history::History;
 use super::judge::Judge;
 use super::playhead::Playhead;
-use super::trace::Delivery;
+use super::trace::{Delivery, direct_cause};
 use crate::print;
 use crate::story::action::Action;
 use crate::story::claim::Claim;
@@ -81,12 +81,10 @@ impl Playhead {
     fn advise_hold(&self, step: u64, claim: &Claim) -> Option<String> {
         let mut delivery = None;
         let mut origin = step;
-        while let Some(event) = self.session.event(origin) {
-            delivery = delivery.or_else(|| Delivery::of(&event, &self.cast));
-            match event["cause"].as_u64() {
-                Some(cause) if event["what"] != "timer" => origin = cause,
-                _ => break,
-            }
+        while let Some(record) = self.session.look(origin) {
+            delivery = delivery.or_else(|| Delivery::of(&record));
+            let Some(cause) = direct_cause(&record) else { break };
+            origin = cause;
         }
 
         // Any receiver could make a claim about the whole cluster true.

@@ -10,6 +10,7 @@ use sim::NodeId;
 
 use super::deadline::Deadline;
 use super::dictionary::Dictionary;
+use super::ring_change::EarlierRings;
 use crate::story::cast::MemberId;
 use crate::story::datum::{Datum, Kind};
 
@@ -26,6 +27,8 @@ pub struct Attempt {
     pub is_work: bool,
     /// Whether its operation is a fault, which begins no work, now or later.
     pub is_fault: bool,
+    /// Whether its line is about something else, such as the place of a key, so that its success goes without saying.
+    pub is_incidental: bool,
     /// The number that its line gives last. If as many units of work begin, each is a request of a burst.
     pub count: Option<usize>,
     /// The units of work that it still needs besides one, such as the chunks of a file.
@@ -46,6 +49,25 @@ pub struct End {
 }
 
 impl Attempt {
+    /// A request that has just been made.
+    pub const fn new(kind: Kind, node: MemberId, at_us: u64, datum: Datum) -> Self {
+        Self {
+            kind,
+            node,
+            server: None,
+            at_us,
+            datum,
+            is_work: false,
+            is_fault: false,
+            is_incidental: false,
+            count: None,
+            other_parts: 0,
+            found: Vec::new(),
+            end: None,
+            result: None,
+        }
+    }
+
     pub fn is_served(&self) -> bool {
         self.end.is_some_and(|end| end.service == Service::Served)
     }
@@ -80,6 +102,7 @@ impl Note {
 pub struct History {
     /// The ids of the servers that a line has taken off a ring, and that have not returned.
     pub removed_from_ring: Vec<String>,
+    pub earlier_rings: EarlierRings,
     pub notes: Vec<Note>,
     /// The number of notes before the latest fault, repair or request.
     pub old_notes: usize,
@@ -88,6 +111,8 @@ pub struct History {
     /// The requests of all lines, with their outcomes.
     pub requests: Vec<RequestState>,
     pub dictionary: Dictionary,
+    /// Whether a transaction has begun. The success of a write then does not mean that others should see it.
+    pub has_transactions: bool,
     /// The names of a clock exercise's events, each with its step.
     pub event_names: Vec<(String, u64)>,
     /// The data that each node had when it last crashed.
@@ -158,9 +183,10 @@ impl History {
                 self.dictionary.add_version(id, &label, write.node, write.datum.clone());
             }
             (Some(Access::Begin { label, client }), ..) => {
+                self.has_transactions = true;
                 self.dictionary.add_transaction(label, client.index(), &session.subjects());
             }
-            (Some(Access::Read(values)), Some(index), _) => {
+            (Some(Access::Read(values)), Some(index), Some(read)) if read.kind != Kind::Write => {
                 let read = &mut self.attempts[index];
                 read.result = Some(self.dictionary.decode(values, &read.datum.key));
             }
@@ -216,9 +242,9 @@ impl History {
     }
 
     /// Whether a read has missed the latest write or deletion that was acknowledged before it began. It is `None` without an
-    /// answer, and if another kind of operation may have changed the key.
+    /// answer, in transactions, and if another kind of operation may have changed the key.
     pub fn is_stale(&self, read: &Attempt) -> Option<bool> {
-        let result = read.result.as_ref()?;
+        let result = read.result.as_ref().filter(|_| !self.has_transactions)?;
         let was_acknowledged = |change: &&Attempt| match change.end {
             Some(end) => end.service == Service::Served && end.time_us <= read.at_us,
             None => !change.is_work,

@@ -10,6 +10,7 @@ mod expect;
 mod fact;
 mod history;
 mod judge;
+mod limits;
 mod line_log;
 mod look_ahead;
 mod network;
@@ -20,6 +21,7 @@ mod picture_check;
 mod places;
 mod playhead;
 pub mod remark;
+mod ring_change;
 mod ring_figure;
 pub mod selection;
 pub mod sequence;
@@ -76,6 +78,10 @@ pub struct Played {
 /// Plays a story, up to the line `derailed_at` if that could not be read. After an error, the run would not be the author's.
 pub fn play(story: &Story, derailed_at: Option<u32>) -> Result<Played, Problem> {
     let mut player = Player::new(story, derailed_at)?;
+    if let Some((line, problem)) = limits::first_excess(story) {
+        player.remarks.push((line, Remark::Error(problem)));
+        player.derailed_at = Some(story.setup.line);
+    }
     for (index, line) in story.lines.iter().enumerate() {
         if player.derailed_at.is_some_and(|number| number < line.number) {
             break;
@@ -320,6 +326,7 @@ impl<'a> Player<'a> {
         self.check_names(action);
         let mut draft = Draft::new(line.number, "", &self.performer.playhead, &self.picture);
         let start = Start::of(&self.performer.playhead);
+        self.performer.playhead.remember_ring(action);
 
         self.apply_later_arrangement(line.number, action, later)?;
         let first_attempt = self.performer.playhead.history.attempts.len();

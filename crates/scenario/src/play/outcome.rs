@@ -101,11 +101,21 @@ impl Start {
     }
 
     fn work<'a>(&self, playhead: &'a Playhead) -> Vec<&'a Attempt> {
-        playhead.history.attempts[self.attempts..].iter().filter(|it| it.is_work || it.end.is_some()).collect()
+        let attempts = playhead.history.attempts[self.attempts..].iter();
+        attempts.filter(|it| (it.is_work || it.end.is_some()) && !(it.is_incidental && it.is_served())).collect()
     }
 
-    /// The most important finding that has appeared since.
+    /// The keys that have moved on a ring, and the most important finding that has appeared since.
     pub fn news(&self, playhead: &Playhead) -> Option<String> {
+        let Some(moves) = playhead.describe_moves() else { return self.new_finding(playhead, Rank::Role) };
+        // The ring's lesser findings are about the last server's part of the change.
+        Some(match self.new_finding(playhead, Rank::Service) {
+            Some(finding) => format!("{moves} {finding}"),
+            None => moves,
+        })
+    }
+
+    fn new_finding(&self, playhead: &Playhead, least_rank: Rank) -> Option<String> {
         // A request's own fate says more than the state of the service.
         let has_request = playhead.history.attempts.len() > self.attempts;
         let ignored: &[&str] = if has_request { &[REQUEST, SERVING, TROUBLE] } else { &[REQUEST, SERVING] };
@@ -113,7 +123,7 @@ impl Start {
         let new = facts
             .findings
             .iter()
-            .filter(|it| it.rank >= Rank::Role && !ignored.contains(&it.key.id) && !self.findings.contains(&it.key));
+            .filter(|it| it.rank >= least_rank && !ignored.contains(&it.key.id) && !self.findings.contains(&it.key));
         new.rev()
             .max_by_key(|finding| finding.rank)
             .map(|finding| &finding.explanation.title)

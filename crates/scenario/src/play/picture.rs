@@ -4,7 +4,7 @@ use render::layout::reveal::{Part, Reveal};
 
 use super::playhead::Playhead;
 use crate::problem::Problem;
-use crate::story::action::{Action, RingAction};
+use crate::story::action::Action;
 use crate::story::annotation::Annotation;
 use crate::story::cast::Cast;
 use crate::story::{CLOCKS, Dialect, Shown, Statement, Story, StoryLine};
@@ -147,7 +147,7 @@ fn message_kinds(story: &Story) -> Vec<(String, bool)> {
 }
 
 const fn is_lookup(statement: &Statement) -> bool {
-    matches!(statement, Statement::Act(Action::Ring(RingAction::LookUp(_) | RingAction::Write(..))))
+    matches!(statement, Statement::Act(Action::Ring(action)) if action.key().is_some())
 }
 
 /// Whether a story may put something of its own into a log. Otherwise, the logs of a store show only its bookkeeping.

@@ -5,19 +5,21 @@ use std::collections::BTreeSet;
 use lab::clients::WaitingWork;
 use lab::commands::{MessageAct, NamedCommand, NamedOp};
 use lab::info::LabInfo;
+use lab::narration::record::{PlainEvent, PlainRecord};
 use serde_json::Value;
+use session::Session;
 use session::run::Run;
-use session::{Session, WaitingMessage};
-use sim::NodeId;
+use sim::{MessageId, NodeId};
 use view::narration::Weight;
 
 use super::fact::{Fact, Present};
 use super::history::{Attempt, History, Note};
 use super::judge::Judge;
+use super::limits::TIME_US_MAX;
 use super::line_log::LineLog;
 use super::network::{Network, Repair};
 use super::selection::Trap;
-use super::trace::{Delivery, last_due_us, messages, receiver_of, receivers};
+use super::trace::{Delivery, direct_cause, last_due_us, messages, receivers};
 use crate::problem::Problem;
 use crate::story::cast::{Cast, MemberId};
 use crate::story::datum::Datum;
@@ -27,8 +29,9 @@ use crate::words::is_listed;
 const STEPS_MAX: u32 = 400_000;
 /// An event of a user's script takes about as long as this many others.
 const SCRIPT_STEP_COST: u32 = 20;
-/// The latest time of a scenario, in µs.
-const TIME_US_MAX: u64 = 3_600_000_000;
+/// A wait in a script's run fails early if, at the slower pace of two samples, it needs this multiple of the remaining steps.
+const SCRIPT_MARGIN: u64 = 2;
+const SCRIPT_SAMPLE_US: u64 = 400_000;
 /// The least and the most time that a line waits for something, in seconds at the lab's speed.
 const PATIENCE_SECONDS_MIN: u64 = 20;
 const PATIENCE_SECONDS_MAX: u64 = 100;
@@ -266,7 +269,7 @@ impl Playhead {
     /// Plays to the first instant after `time_us` that has no event, so that the next line's commands have it to themselves.
     pub fn play_to(&mut self, time_us: u64) -> Result<(), Problem> {
         if time_us > TIME_US_MAX {
-            return Err(Problem::new("a scenario covers at most one simulated hour"));
+            return Err(super::limits::too_much_time());
         }
         while self.scheduled.first().is_some_and(|(at_us, _)| *at_us <= time_us) {
             let (at_us, repair) = self.scheduled.remove(0);
@@ -374,24 +377,21 @@ impl Playhead {
     /// client's call, and not for the first work of any client to end.
     pub fn follow_request(&mut self, caller: Option<MemberId>) -> Result<RequestEffects, Problem> {
         let step = self.session.step_count();
-        let request = self.session.event(step);
-        let mut reached = receivers(request.as_ref());
-        let mut due_us = last_due_us(request.as_ref());
+        let request = self.latest_record();
+        let mut reached: BTreeSet<MemberId> = receivers(&request).collect();
+        let mut due_us = last_due_us(&request);
         let mut effects = BTreeSet::from([step]);
         let mut end_us = self.now_us();
         let mut deliveries = Vec::new();
         let mut cast = self.cast.clone();
 
         self.look_ahead(|session| {
-            let event = session.event(session.step_count());
-            let is_effect = event.as_ref().is_some_and(|it| {
-                it["what"] != "timer" && it["cause"].as_u64().is_some_and(|cause| effects.contains(&cause))
-            });
-            if is_effect {
-                reached.extend(receivers(event.as_ref()));
-                deliveries.extend(event.as_ref().and_then(|event| Delivery::of(event, &cast)));
-                effects.insert(session.step_count());
-                due_us = due_us.max(last_due_us(event.as_ref()));
+            let record = session.look(session.step_count());
+            if let Some(record) = record.filter(|it| direct_cause(it).is_some_and(|cause| effects.contains(&cause))) {
+                reached.extend(receivers(&record));
+                deliveries.extend(Delivery::of(&record));
+                effects.insert(record.step);
+                due_us = due_us.max(last_due_us(&record));
                 end_us = session.time_us();
             }
             session.time_us() <= due_us
@@ -412,13 +412,14 @@ impl Playhead {
                 !has_ended
             })?;
         }
-        let reached = reached.iter().filter_map(|id| self.cast.with_id(id)).collect();
+        reached.retain(|&node| node < self.cast.members.len());
         Ok(RequestEffects { end_us: end_us + self.second_us() / 2, reached, deliveries })
     }
 
     /// Visits each step within the lab's patience while `visit` returns true, then goes back.
     fn look_ahead(&mut self, mut visit: impl FnMut(&Session) -> bool) -> Result<(), Problem> {
         let (start_us, limit_us) = (self.now_us(), self.now_us() + self.patience_us());
+        self.session.bookmark();
         while self.step_until(limit_us)? && visit(&self.session) {}
         self.session.seek(start_us);
         self.observe();
@@ -429,43 +430,96 @@ impl Playhead {
         if self.session.next_event_us().is_none_or(|next_us| next_us > limit_us) {
             return Ok(false);
         }
-        let cost = if self.info().takes_script() { SCRIPT_STEP_COST } else { 1 };
-        let too_long = || {
-            let limit = STEPS_MAX / cost;
-            Problem::new(format!("the run passes the limit of {limit} events here; wait less, or lower the load"))
-        };
-        self.steps_left = self.steps_left.checked_sub(cost).ok_or_else(too_long)?;
+        self.steps_left = self.steps_left.checked_sub(self.step_cost()).ok_or_else(|| self.too_many_steps())?;
         Ok(self.session.step())
     }
 
-    /// The client whose message a trace event receives, or has just written to disk.
-    fn client_behind(&self, event: &Value) -> Option<MemberId> {
-        let receipt = if event["what"] == "synced" { &self.session.event(event["cause"].as_u64()?)? } else { event };
-        let sender = receipt["message"].as_str()?.split('>').next()?;
-        if sender.starts_with('c') { self.cast.with_id(sender) } else { None }
+    fn step_cost(&self) -> u32 {
+        if self.info().takes_script() { SCRIPT_STEP_COST } else { 1 }
+    }
+
+    fn too_many_steps(&self) -> Problem {
+        let limit = STEPS_MAX / self.step_cost();
+        Problem::new(format!("the run passes the limit of {limit} events here; wait less, or lower the load"))
+    }
+
+    /// Plays a line that only waits. A wait that is too long fails before its steps are read, which costs more than making them.
+    pub fn wait(&mut self, length_us: u64) -> Result<(), Problem> {
+        let end_us = self.now_us().saturating_add(length_us);
+        // Repairs and dropped messages would change the run.
+        let is_undisturbed = self.scheduled.is_empty() && self.doomed.is_empty() && self.traps.is_empty();
+        if is_undisturbed && end_us <= TIME_US_MAX && length_us > self.patience_us() && !self.has_steps_until(end_us) {
+            self.steps_left = 0;
+            return Err(self.too_many_steps());
+        }
+        self.play_to(end_us)
+    }
+
+    /// Simulates ahead to see whether the remaining steps reach a time, then goes back.
+    fn has_steps_until(&mut self, end_us: u64) -> bool {
+        let start_us = self.now_us();
+        let steps_left = u64::from(self.steps_left / self.step_cost());
+        self.session.bookmark();
+
+        let is_in_reach = if self.info().takes_script() {
+            // A script's steps are slow in themselves. But a story runs only the built-in scripts, whose pace is steady.
+            let counts = [1, 2].map(|sample| self.count_steps_until(start_us + sample * SCRIPT_SAMPLE_US, steps_left));
+            let expected = counts[0].min(counts[1]) * ((end_us - start_us) / SCRIPT_SAMPLE_US);
+            expected <= SCRIPT_MARGIN * steps_left
+        } else {
+            self.count_steps_until(end_us, steps_left) <= steps_left
+        };
+
+        self.session.seek(start_us);
+        is_in_reach
+    }
+
+    /// Simulates up to a time without reading the steps, and counts them. It stops once they are more than `most`.
+    fn count_steps_until(&mut self, time_us: u64, most: u64) -> u64 {
+        const BATCH: u32 = 1_000;
+        let first_step = self.session.step_count();
+        while !self.session.advance(time_us, BATCH) && self.session.step_count() - first_step <= most {}
+        self.session.step_count() - first_step
+    }
+
+    /// The record of the latest step.
+    pub fn latest_record(&self) -> PlainRecord {
+        self.session.look(self.session.step_count()).expect("every step so far has a record")
+    }
+
+    /// The client whose message a step receives, or has just written to disk.
+    fn client_behind(&self, record: &PlainRecord) -> Option<MemberId> {
+        let receipt =
+            if let PlainEvent::Synced(_) = record.event { &self.session.look(record.cause?)? } else { record };
+        let sender = Delivery::of(receipt)?.from;
+        self.cast.members.get(sender)?.id.starts_with('c').then_some(sender)
     }
 
     /// Records the notes of the latest steps, and the servers that clients use.
     fn observe(&mut self) {
         let mut is_answer = false;
         for step in self.seen_step + 1..=self.session.step_count() {
-            let Some(event) = self.session.event(step) else { continue };
-            is_answer = event["what"] == "deliver" || event["what"] == "synced";
-            let Some(node) = event["node"].as_str().and_then(|id| self.cast.with_id(id)) else { continue };
-            for note in self.session.notes(step) {
-                let is_handover = is_listed(self.info().scenario.handovers, note.note);
-                let receiver = is_handover.then(|| self.cast.with_id(receivers(Some(&event)).last()?)).flatten();
+            let Some(record) = self.session.look(step) else { continue };
+            let is_delivery = matches!(record.event, PlainEvent::Deliver(..));
+            is_answer = is_delivery || matches!(record.event, PlainEvent::Synced(_));
+            let member_count = self.cast.members.len();
+            let known = |node: MemberId| (node < member_count).then_some(node);
+            let Some(node) = record.node().and_then(|node| known(node.index())) else { continue };
+
+            for name in record.notes() {
+                let is_handover = is_listed(self.info().scenario.handovers, name);
+                let receiver = if is_handover { receivers(&record).last().and_then(known) } else { None };
                 let (node, origin) =
-                    receiver.map_or((node, self.client_behind(&event)), |receiver| (receiver, Some(node)));
-                self.history.notes.push(Note { step, name: note.note, node, origin });
+                    receiver.map_or((node, self.client_behind(&record)), |receiver| (receiver, Some(node)));
+                self.history.notes.push(Note { step, name, node, origin });
             }
 
-            self.mark_doomed(node, &event);
-            self.cast.members[node].is_used |= event["what"] == "deliver" && !self.cast[node].is_client;
+            self.mark_doomed(node, &record);
+            self.cast.members[node].is_used |= is_delivery && !self.cast[node].is_client;
             if self.cast[node].is_client
-                && let [only] = &receivers(Some(&event))[..]
+                && let [only] = receivers(&record).collect::<Vec<_>>()[..]
             {
-                self.cast.members[node].server = self.cast.with_id(only);
+                self.cast.members[node].server = known(only);
             }
         }
 
@@ -481,27 +535,25 @@ impl Playhead {
         self.seen_step = self.session.step_count();
     }
 
-    fn mark_doomed(&mut self, sender: MemberId, event: &Value) {
-        for id in messages(Some(event)) {
-            let receiver = receiver_of(id).and_then(|id| self.cast.with_id(id));
-            if let Some(index) = self.doomed.iter().position(|&(from, to)| from == sender && Some(to) == receiver) {
+    fn mark_doomed(&mut self, sender: MemberId, record: &PlainRecord) {
+        for id in messages(record) {
+            if let Some(index) = self.doomed.iter().position(|&link| link == (sender, id.to.index())) {
                 self.doomed.remove(index);
-                self.caught.push((id.to_owned(), MessageAct::Drop));
+                self.caught.push((self.session.message_id(id), MessageAct::Drop));
             }
             self.check_traps(id);
         }
     }
 
-    fn check_traps(&mut self, id: &str) {
+    fn check_traps(&mut self, id: MessageId) {
         if self.traps.is_empty() || self.session.is_by_hand() {
             return;
         }
-        let is_sent = |it: &WaitingMessage| self.session.message_id(it.id) == id;
-        let Some(message) = self.waiting().into_iter().find(is_sent) else { return };
+        let Some(message) = self.waiting().into_iter().find(|it| it.id == id) else { return };
         let is_armed = |trap: &&mut Trap| !(trap.is_once && trap.has_caught) && trap.selection.matches(&message);
         if let Some(trap) = self.traps.iter_mut().find(is_armed) {
             trap.has_caught = true;
-            self.caught.push((id.to_owned(), trap.act));
+            self.caught.push((self.session.message_id(id), trap.act));
         }
     }
 

@@ -1,11 +1,11 @@
 //! Makes the tour of a story that has been played.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
 use render::TextDirection;
 use render::layout::reveal::{Part, Reveal, Worksheet};
+use render::layout::ring_baseline::RingBaseline;
 use session::run::Run;
 use tours::words::Span;
 use tours::{
@@ -19,7 +19,7 @@ use super::playhead::Playhead;
 use super::{ring_figure, wording};
 use crate::story::action::Action;
 use crate::story::cast::Cast;
-use crate::story::{Dialect, Shown, Statement, Story};
+use crate::story::{Shown, Statement, Story};
 
 /// The shortest and the longest time that a step takes to watch, unless its caption takes longer to read.
 const STEP_SECONDS_MIN: f64 = 2.0;
@@ -45,8 +45,8 @@ pub struct Draft {
     reveal: Reveal,
     /// The servers that a figure of a ring no longer has when it begins.
     departed: Vec<String>,
-    /// The servers on a hash ring when it begins, and the version of that membership.
-    ring: RingMembers,
+    /// The state with which a hash ring is compared when it begins.
+    ring_baseline: Option<RingBaseline>,
     /// The ids of the senders and receivers whose next message is still to be dropped when it begins.
     pending_drops: Vec<[String; 2]>,
 }
@@ -67,7 +67,7 @@ impl Draft {
             first_command: session.applied(),
             reveal: picture.reveal.clone(),
             departed: ring_figure::departed(&picture.reveal, playhead),
-            ring: RingMembers::of(playhead),
+            ring_baseline: playhead.ring_baseline(),
             pending_drops: playhead
                 .doomed
                 .iter()
@@ -79,25 +79,6 @@ impl Draft {
     /// Applies the `show` and `hide` lines that have followed it.
     pub fn show(&mut self, picture: &Picture) {
         self.reveal = picture.reveal.clone();
-    }
-}
-
-/// The membership of a hash ring. It is empty in other labs.
-#[derive(Default)]
-struct RingMembers {
-    epoch: u64,
-    servers: BTreeSet<String>,
-}
-
-impl RingMembers {
-    fn of(playhead: &Playhead) -> Self {
-        if Dialect::of(playhead.info()) != Dialect::Ring {
-            return Self::default();
-        }
-        let Ok(ring) = playhead.ring(None) else { return Self::default() };
-        let servers = ring.newest().membership.servers.iter().map(|(name, _)| name.clone()).collect();
-        // A change begins with an odd epoch, and ends with the next.
-        Self { epoch: ring.epoch.next_multiple_of(2), servers }
     }
 }
 
@@ -116,7 +97,6 @@ pub fn tour(story: &Story, performer: &Performer, picture: &Picture, mut drafts:
     let (end, commands) = (Draft::new(0, "", playhead, picture), playhead.session.run().commands);
     let (mut steps, mut stops) = (Vec::new(), Vec::new());
     let mut scenario_steps = Vec::new();
-    let mut has_partial_moves = false;
     for (draft, next) in drafts.iter().zip(drafts.iter().skip(1).chain([&end])) {
         let run = Run { commands: commands[..next.first_command].to_vec(), ..performer.base.clone() };
         let Range { start: start_us, end: end_us } = period(draft, next);
@@ -125,13 +105,7 @@ pub fn tour(story: &Story, performer: &Performer, picture: &Picture, mut drafts:
         for id in next.departed.iter().filter(|id| draft.reveal.choice_for(id).is_none()) {
             step.reveal.set_node(id, false);
         }
-        // Servers join and leave one by one, and the ring counts only the keys that the last of them has moved.
-        if next.ring.epoch != draft.ring.epoch {
-            has_partial_moves = draft.ring.servers.symmetric_difference(&next.ring.servers).count() > 1;
-        }
-        if has_partial_moves {
-            step.reveal.set_part(Part::Moves, false);
-        }
+        step.reveal.ring_baseline.clone_from(&next.ring_baseline);
         steps.push(step);
         stops.push(stop);
         scenario_steps.push(ScenarioStep {

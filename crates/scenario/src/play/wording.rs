@@ -66,7 +66,7 @@ fn authors_texts(story: &Story) -> Vec<String> {
             }
             Action::Event(Event::Receive(it)) => texts.push(it.event_name.clone()),
             Action::Ring(RingAction::AddKeys(Keys::Named(keys))) => texts.extend_from_slice(keys),
-            Action::Ring(RingAction::LookUp(key) | RingAction::Write(key, ..)) => texts.push(key.clone()),
+            Action::Ring(action) => texts.extend(action.key().cloned()),
             _ => {}
         }
         for argument in action.request().into_iter().flat_map(|request| &request.arguments) {

@@ -157,7 +157,9 @@ fn ring_claim(claim: &RingClaim, cast: &Cast) -> String {
         KeySet::Amount(Bound { comparison: Comparison::Above, number: 0, .. }) => "at least 1 key".to_owned(),
         KeySet::Amount(count) if amount(*count) == "at least 1" => "at least 1 key".to_owned(),
         KeySet::Amount(count) => format!("{} keys", amount(*count)),
-        KeySet::OnlyOf(server) => format!("only {}'s keys", node(server, cast)),
+        KeySet::OnlyOf(servers) => {
+            format!("only {}'s keys", servers.iter().map(|it| node(it, cast)).collect::<Vec<_>>().join(", "))
+        }
         KeySet::One(key) => word(key),
     };
     let target = target.as_ref().map(|it| format!(" to {}", node(it, cast))).unwrap_or_default();

@@ -123,6 +123,7 @@ pub fn action(action: &Action, cast: &Cast) -> String {
             format!("move {}", placements(moves.iter().map(|(server, own)| (node(server, cast), own)), "to"))
         }
         Action::Ring(RingAction::LookUp(key)) => format!("look up {}", word(key)),
+        Action::Ring(RingAction::Read(key)) => format!("read {}", word(key)),
         Action::Ring(RingAction::Write(key, value)) => format!("write {}={value}", word(key)),
         Action::Ring(RingAction::Vnodes(count)) => format!("set vnodes = {count}"),
         Action::Wait(length_us) => format!("wait {}", duration(*length_us)),

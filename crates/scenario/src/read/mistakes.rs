@@ -49,6 +49,7 @@ const MISTAKES: &[Mistake] = &[
     Mistake::new("set KEY =|to VALUE", "write KEY=VALUE", ""),
     Mistake::new("enable TEXT , MORE", "enable TEXT, then enable MORE", "`enable` takes one setting"),
     Mistake::new("use|enable TEXT", "show TEXT", "that is a part of the picture, and no setting"),
+    Mistake::new("TEXT before [the] replication|sync", "TEXT before converged", ""),
     Mistake::new("TEXT and MORE", "TEXT, then MORE", NEXT_STEP),
     Mistake::new("TEXT , MORE", "TEXT, then MORE", NEXT_STEP),
     Mistake::new("TEXT when|once CLAIM", "TEXT after CLAIM", "an action waits with `after`"),

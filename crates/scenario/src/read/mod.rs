@@ -13,7 +13,6 @@ mod sites;
 
 use lab::commands::MessageAct;
 use session::catalog::Catalog;
-use session::run::Run;
 use tours::TourError;
 
 use crate::parse::lines::{Line, empty_error};
@@ -26,7 +25,7 @@ use crate::resolve::{implied, stages};
 use crate::story::action::{Action, Settings};
 use crate::story::cast::Cast;
 use crate::story::hand::Hand;
-use crate::story::{Story, StoryLine};
+use crate::story::{Setup, Story, StoryLine};
 use diagnose::{invalid, suspicious};
 pub use doubts::names_as_comments;
 pub use interpret::{settings_of, statement};
@@ -65,16 +64,16 @@ fn read(catalog: &Catalog, lines: &[Line], diagnostics: &mut Vec<Diagnostic>) ->
 
     // The lines decide some settings, and those may change the nodes that the lines can name.
     let before = builder.setup.run.settings.clone();
-    let mut body = read_body(&builder.setup.run, &sources).map_err(in_header)?;
+    let mut body = read_body(&builder.setup, &sources).map_err(in_header)?;
     let implies_by_hand = needs_by_hand(&body.lines);
     if implies_by_hand {
         sources.insert(0, Line::generated(header.number, BY_HAND, String::new()));
-        body = read_body(&builder.setup.run, &sources).map_err(in_header)?;
+        body = read_body(&builder.setup, &sources).map_err(in_header)?;
     }
     implied::apply(&mut builder, &body.lines).map_err(in_header)?;
     let run = &builder.setup.run;
     if run.settings != before {
-        body = read_body(run, &sources).map_err(in_header)?;
+        body = read_body(&builder.setup, &sources).map_err(in_header)?;
     }
 
     for (number, warning) in stages::merge(&mut body.lines) {
@@ -118,8 +117,9 @@ struct Body {
     canonical: Vec<(u32, String)>,
 }
 
-fn read_body(run: &Run, sources: &[Line]) -> Result<Body, Problem> {
-    let mut scope = scope_of(run)?;
+fn read_body(setup: &Setup, sources: &[Line]) -> Result<Body, Problem> {
+    let mut scope = scope_of(&setup.run)?;
+    scope.record_keys(&setup.keys);
     let mut body = Body {
         cast: scope.cast.clone(),
         lines: Vec::new(),

@@ -258,7 +258,7 @@ fn named_keys<'a>(story: &Story, lines: &'a [Line]) -> Vec<(String, &'a Line)> {
         for action in actions.flat_map(Action::parts) {
             match action {
                 Action::Ring(RingAction::AddKeys(Keys::Named(list))) => named.extend_from_slice(list),
-                Action::Ring(RingAction::LookUp(key) | RingAction::Write(key, _)) => named.push(key.clone()),
+                Action::Ring(action) if let Some(key) = action.key() => named.push(key.clone()),
                 _ => {}
             }
         }

@@ -39,6 +39,7 @@ pub fn read(
         ring_positions: Vec::new(),
         assigned: Vec::new(),
         has_story_begun: false,
+        has_said: false,
         diagnostics,
     };
     reader.read_header(header).map_err(in_header)?;
@@ -83,6 +84,8 @@ struct Reader<'a> {
     assigned: Vec<(&'static str, u32)>,
     /// Whether the story has a line other than a caption or a setting.
     has_story_begun: bool,
+    /// Whether a `say` has shown the picture. A later setting must not change that picture.
+    has_said: bool,
     diagnostics: &'a mut Vec<Diagnostic>,
 }
 
@@ -211,8 +214,10 @@ impl Reader<'_> {
                     check_list(&line.caption)?;
                     return self.add_keys(line, ring::read_keys(&plain(&line.caption)));
                 }
-                // With a caption, these are steps that the reader sees happen.
-                _ if !line.caption.is_empty() && (after(&line.statement, "keys").is_some() || sets_only_vnodes) => {
+                // With a caption, or after one, these are steps that the reader sees happen.
+                _ if (self.has_said || !line.caption.is_empty())
+                    && (after(&line.statement, "keys").is_some() || sets_only_vnodes) =>
+                {
                     return self.add_to_story(line, settings.is_none());
                 }
                 Some(list) => return self.add_keys(line, ring::read_keys(skip(list, &["to"]))),
@@ -231,7 +236,7 @@ impl Reader<'_> {
             return Ok(());
         }
         if let Some(settings) = settings_of(info, line) {
-            if self.has_story_begun {
+            if self.has_story_begun || self.has_said {
                 return self.add_to_story(line, false);
             }
             self.choose(line, &settings);
@@ -248,7 +253,9 @@ impl Reader<'_> {
             }
             return self.read_list(line, Group::Role(kind), &list);
         }
-        self.add_to_story(line, line.phrasing.keyword != Some(Keyword::Say))
+        let is_say = line.phrasing.keyword == Some(Keyword::Say);
+        self.has_said |= is_say;
+        self.add_to_story(line, !is_say)
     }
 
     /// Whether a line begins with the keyword `wording`, and not with a node of that name.
@@ -322,7 +329,7 @@ impl Reader<'_> {
         }
         let follows_step =
             self.story.iter().any(|line| !self.chooses_view(line)) || !self.builder.setup.captions.is_empty();
-        if follows_step && settings.iter().all(|(param, _)| param.live) {
+        if follows_step && settings.iter().all(|(param, _)| param.live || param.key == "vnodes") {
             let problem = Problem::new("this setting holds from the start, because no action comes before it");
             let fix = Fix { label: "Add “wait 1s” above".to_owned(), text: format!("wait 1s\n{}", line.source) };
             self.diagnostics.push(Diagnostic { fix: Some(fix), ..suspicious(line, problem) });

@@ -170,7 +170,7 @@ fn with_timing(scope: &Scope, step: &Step<'_>, action: Action) -> Result<Action,
     Ok(match &step.timing {
         None => action,
         Some(Timing::For(length_us)) => timed(scope, action, *length_us)?,
-        Some(Timing::Before(syntax)) => Action::Before(Box::new(action), claim::claim(scope, syntax)?),
+        Some(Timing::Before(syntax)) => Action::Before(Box::new(action), claim::deadline(scope, syntax)?),
         Some(Timing::AfterTime(delay_us)) => Action::Sequence(vec![Action::Wait(*delay_us), action]),
         Some(Timing::After(syntax)) => Action::Sequence(vec![Action::WaitFor(claim::claim(scope, syntax)?), action]),
     })

@@ -25,6 +25,23 @@ pub fn claim(scope: &Scope, syntax: &syntax::Claim<'_>) -> Result<Claim, Problem
     with_synonyms(scope, syntax, SYNONYMS_MAX)
 }
 
+/// Resolves the claim after `before`.
+pub fn deadline(scope: &Scope, syntax: &syntax::Claim<'_>) -> Result<Claim, Problem> {
+    let claim = claim(scope, syntax)?;
+    // After `wait for`, these words mean the end of a process. After `before`, a reader takes them for its start.
+    match syntax.words.last() {
+        Some(word) if claim == Claim::Agree(None) && word.is(&["replication", "sync"]) => {
+            let problem = Problem::new(format!(
+                "`before {}` cannot stop the messages that are already on their way. To keep a write on one server, put a `cut` or \
+                 a `hold` above that write. To act before every server has it, write `before converged`",
+                word.text
+            ));
+            Err(locate(problem, syntax.words))
+        }
+        _ => Ok(claim),
+    }
+}
+
 fn with_synonyms(scope: &Scope, syntax: &syntax::Claim<'_>, synonyms_left: usize) -> Result<Claim, Problem> {
     match terms(scope, syntax, synonyms_left) {
         // A synonym may have an `and` or an `or` in it.
@@ -140,7 +157,10 @@ fn fixed_phrase(scope: &Scope, words: Words<'_>) -> Option<Result<Claim, Problem
         }
         "one leader" if has_leaders => Claim::OneLeader,
         "two leaders" | "split brain" if has_leaders => Claim::TwoLeaders(Tense::Now),
-        "data loss" if scope.info.scenario.store.is_some() && scope.metrics.contains(&LOST_WRITES) => {
+        "data loss"
+            if (scope.info.scenario.store.is_some() || scope.dialect == Dialect::Ring)
+                && scope.metrics.contains(&LOST_WRITES) =>
+        {
             Claim::Metric { id: LOST_WRITES, factor: 1, bound: Bound::SOME }
         }
         "balanced" if scope.dialect == Dialect::Ring => Claim::Ring(RingClaim::Balanced),

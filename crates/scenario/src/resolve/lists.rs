@@ -163,7 +163,9 @@ fn takes(action: &Action, item: Item, written: Words<'_>) -> bool {
         | (Item::Datum, Action::Request(_) | Action::Ring(RingAction::Write(..))) => true,
         (Item::Node, Action::Request(request)) => request.datum.as_ref().is_none_or(|datum| datum.value != *word),
         (Item::Node, Action::Event(event)) => event.messages().is_empty(),
-        (Item::Key, Action::Look(_, key) | Action::Ring(RingAction::LookUp(key))) => key == word,
+        (Item::Key, Action::Look(_, key) | Action::Ring(RingAction::LookUp(key) | RingAction::Read(key))) => {
+            key == word
+        }
         (Item::Key, Action::Request(request)) => match &request.datum {
             Some(datum) => datum.key == *word,
             None => matches!(request.op.args, [only] if matches!(only.kind, ArgKind::Key(..))),

@@ -5,7 +5,7 @@ use lab::info::LabInfo;
 
 use super::scope::Scope;
 use crate::parse::syntax::{Action, NodeVerb, Step};
-use crate::parse::token::{Token, Words, text};
+use crate::parse::token::{Words, text};
 use crate::problem::Problem;
 use crate::story::Dialect;
 use crate::story::action::{Keys, RingAction};
@@ -42,12 +42,11 @@ pub fn action(scope: &Scope, step: &Step<'_>) -> Option<Result<RingAction, Probl
     }
 }
 
-/// `look up KEY` or `write KEY=7`.
+/// `look up KEY`, `read KEY` or `write KEY=7`.
 fn access(scope: &Scope, words: Words<'_>) -> Option<Result<RingAction, Problem>> {
-    let look_up = |key: &Token| Some(Ok(RingAction::LookUp(key.text.clone())));
     match words {
-        [look, up, key] if look.is(&["look"]) && up.is(&["up"]) => look_up(key),
-        [read, key] if read.is(&["read"]) => look_up(key),
+        [look, up, key] if look.is(&["look"]) && up.is(&["up"]) => Some(Ok(RingAction::LookUp(key.text.clone()))),
+        [read, key] if read.is(&["read"]) => Some(Ok(RingAction::Read(key.text.clone()))),
         [verb, key, sign, value] if verb.is(&["write"]) && sign.is(&["="]) => Some(write(&key.text, &value.text)),
         [verb, ..] if verb.is(&["look", "read"]) => {
             Some(Err(Problem::new("a lookup takes one key, and the ring chooses the server: `look up user:1`")))
@@ -120,7 +119,8 @@ pub fn moves(scope: &Scope, amount: Option<Bound>, words: Words<'_>) -> Option<C
         (Some(bound), [noun]) if noun.is(&["key", "keys"]) => KeySet::Amount(bound),
         (None, [key]) if !key.is(&["keys"]) => KeySet::One(key.text.clone()),
         (None, _) => {
-            KeySet::OnlyOf(scope.find(after_any(&subject, &["only"])?.strip_suffix("'s keys")?.trim_end()).ok()?)
+            let names = after_any(&subject, &["only"])?.strip_suffix("'s keys")?;
+            KeySet::OnlyOf(words::items(names).into_iter().map(|name| scope.find(name).ok()).collect::<Option<_>>()?)
         }
         _ => return None,
     };

@@ -14,7 +14,7 @@ use crate::parse::syntax::List;
 use crate::parse::token::{Words, locate, text};
 use crate::problem::Problem;
 use crate::story::Dialect;
-use crate::story::action::{Action, RingAction};
+use crate::story::action::{Action, Keys, RingAction};
 use crate::story::cast::{Cast, LEADER, PEER, SERVER, is_same_role};
 use crate::story::claim::{Claim, Word};
 use crate::story::datum::Datum;
@@ -126,6 +126,13 @@ impl Scope {
                     self.requests.push((request.kind_in_claims(), request.data()))
                 }
                 Action::Look(_, key) => self.requests.push((Kind::Read, Datum::new(key, ""))),
+                Action::Ring(RingAction::LookUp(key) | RingAction::Read(key)) => {
+                    self.requests.push((Kind::Read, Datum::new(key, "")))
+                }
+                Action::Ring(RingAction::Write(key, value)) => {
+                    self.requests.push((Kind::Write, Datum::new(key, &value.to_string())))
+                }
+                Action::Ring(RingAction::AddKeys(Keys::Named(keys))) => self.record_keys(keys),
                 Action::Before(action, _) => self.record(action),
                 Action::Hand(hand @ (Hand::Start | Hand::Stop)) => self.is_by_hand = matches!(hand, Hand::Start),
                 Action::Add(..) | Action::Ring(RingAction::Add(..) | RingAction::AddAt { .. }) => {
@@ -134,6 +141,11 @@ impl Scope {
                 _ => {}
             }
         }
+    }
+
+    /// Lets later lines refer to the keys that a `keys` line stores on a ring.
+    pub fn record_keys(&mut self, keys: &[String]) {
+        self.requests.extend(keys.iter().map(|key| (Kind::Other, Datum::new(key, ""))));
     }
 
     /// The numbering of a ring's positions.

@@ -86,9 +86,18 @@ pub enum RingAction {
     /// Gives servers other positions.
     Move(Vec<(Node, Vec<u32>)>),
     Remove(Nodes),
+    /// A read whose subject is the key's owner, and not its value.
     LookUp(String),
+    Read(String),
     Write(String, i64),
     Vnodes(usize),
+}
+
+impl RingAction {
+    /// The key that it looks up, reads or writes.
+    pub const fn key(&self) -> Option<&String> {
+        if let Self::LookUp(key) | Self::Read(key) | Self::Write(key, _) = self { Some(key) } else { None }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -171,9 +180,7 @@ impl Action {
     pub fn is_fault(&self) -> bool {
         match self {
             Self::Request(request) => request.is_fault(),
-            Self::Ring(action) => {
-                !matches!(action, RingAction::LookUp(_) | RingAction::Write(..) | RingAction::AddKeys(Keys::Named(_)))
-            }
+            Self::Ring(action) => action.key().is_none() && !matches!(action, RingAction::AddKeys(Keys::Named(_))),
             Self::Sequence(_)
             | Self::Before(..)
             | Self::Look(..)

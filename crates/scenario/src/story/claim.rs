@@ -173,7 +173,7 @@ pub enum RingClaim {
 pub enum KeySet {
     Amount(Bound),
     /// Some keys of one server, and none of another.
-    OnlyOf(Node),
+    OnlyOf(Vec<Node>),
     One(String),
 }
 

@@ -120,7 +120,11 @@ impl Request {
 
     /// The kind that claims call it by. A publish is a write to a log or a queue, although it replaces no value.
     pub fn kind_in_claims(&self) -> Kind {
-        if self.op.id == "publish" { Kind::Write } else { self.kind() }
+        match self.op.id {
+            "publish" => Kind::Write,
+            "lookup" | "read-at" | "read-for-update" => Kind::Read,
+            _ => self.kind(),
+        }
     }
 
     /// Whether it impairs or repairs its node.
@@ -138,6 +142,7 @@ impl Request {
     pub fn data(&self) -> Datum {
         match (&self.datum, &self.arguments[..]) {
             (Some(datum), _) => datum.clone(),
+            (None, [Some(Argument::Text(key))]) if is_listed("Row|Table", self.op.args[0].name) => Datum::new(key, ""),
             (None, [Some(Argument::Text(text))]) => Datum::new("", text),
             (None, [Some(Argument::Node(_)), Some(Argument::Text(key))]) if self.kind() == Kind::Read => {
                 Datum::new(key, "")

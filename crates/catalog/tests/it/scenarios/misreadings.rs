@@ -15,7 +15,7 @@ fn leftover_words_get_a_warning() {
         ("raft: A, B, C\nisolate A\nisolate B\nheal A", "also reconnects A to B"),
         ("raft: A, B, C\nrecover A", "has no fault"),
         ("raft: A, B, C\ncrash A\ndrop next message from A to B", "none is lost"),
-        ("capacity\nsay: Calm.\nset arrivals-per-s = 90\nwait 1s", "holds from the start"),
+        ("capacity\nhighlight n1: Calm.\nset arrivals-per-s = 90\nwait 1s", "holds from the start"),
         ("raft: A, B, C\ncrash A\ntraffic", "runs from the start"),
         ("raft: A, B, C\nisolate A for 9s\nheal", "ends a fault that has"),
         ("mvcc: Ann, Ben\nAnn counts nurses", "has no effect"),
@@ -202,4 +202,27 @@ fn a_vote_above_its_transaction_decides_it() {
     assert!(warnings("A votes no\ntransfer 30 from A to B")[0].contains("leave out its arguments"));
     assert_eq!(warnings("begin transaction\nA votes no"), [""; 0]);
     assert_eq!(warnings("A votes no\nexpect abort\nbegin transaction"), [""; 0]);
+}
+
+#[test]
+fn a_setting_after_say_leaves_that_step_alone() {
+    let text = "hash-ring\nsay: One position each.\nset vnodes = 100\nsay: Now even.";
+    let steps = super::step_ends(&super::compile(text));
+    let vnodes = |step: &session::Session| step.ask(&view::lens::ring::Query::default()).unwrap().now.membership.vnodes;
+    assert_eq!(steps.iter().map(vnodes).collect::<Vec<_>>(), [1, 100, 100]);
+
+    let commands = super::commands("capacity\nsay: Calm.\nset arrivals-per-s = 90\nwait 1s");
+    assert_eq!(commands[0]["key"], "arrivals-per-s");
+
+    let found = super::errors("hash-ring\nsay: One copy.\nset replicas = 3");
+    assert!(found[0].contains("replicas cannot change during a run"), "{found:?}");
+}
+
+#[test]
+fn a_fault_before_replication_is_an_error_that_offers_both_meanings() {
+    let text = "raft: A, B, C\nelect A\nwrite x=1 to A\ncrash A before replication";
+    let found = super::errors(text);
+    assert!(found[0].contains("put a `cut` or a `hold` above that write"), "{found:?}");
+    assert!(super::fixed(text).ends_with("crash A before converged"));
+    super::compile("raft: A, B, C\nelect A\nwrite x=1 to A\nwait for replication");
 }

@@ -17,6 +17,7 @@ mod generated;
 mod hash_names;
 mod identifiers;
 mod kinds;
+mod limits;
 mod lines;
 mod lists;
 mod mermaid;
@@ -29,9 +30,12 @@ mod panels;
 mod places;
 mod properties;
 mod raft_progress;
+mod read_results;
 mod replies;
+mod ring_changes;
 mod ring_figures;
 mod ring_positions;
+mod ring_requests;
 mod rings;
 mod roles;
 mod sequence;
@@ -48,6 +52,7 @@ mod textbook_results;
 mod then;
 mod truthful;
 mod versions;
+mod wall_clocks;
 mod wording;
 
 use scenario::{Report, Severity};
@@ -96,6 +101,14 @@ fn errors(text: &str) -> Vec<String> {
 
 fn warnings(text: &str) -> Vec<String> {
     messages(&scenario::check(catalog::catalog(), text), |severity| severity == Severity::Warning)
+}
+
+/// The outcome of a line.
+#[track_caller]
+fn outcome(text: &str, line: u32) -> String {
+    let report = scenario::check(catalog::catalog(), text);
+    let found = report.outcomes.iter().find(|it| it.line == line);
+    found.unwrap_or_else(|| panic!("{text}\n{:?}", report.diagnostics)).text.clone()
 }
 
 /// The text after the fix of its first diagnostic.

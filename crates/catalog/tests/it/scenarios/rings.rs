@@ -42,15 +42,8 @@ fn keys_are_counted_or_named() {
 }
 
 #[test]
-fn moved_keys_are_counted_only_while_the_count_is_complete_and_current() {
-    for (story, is_counted) in [
-        ("add D", true),
-        ("add 2 servers", false),
-        ("remove A, B", false),
-        ("add 2 servers\nwait 1s", false),
-        ("add 2 servers\nremove A", true),
-        ("add D\nkeys x, y", false),
-    ] {
+fn moved_keys_are_counted_until_more_keys_are_added() {
+    for (story, is_counted) in [("add D", true), ("add 2 servers\nwait 1s", true), ("add D\nkeys x, y", false)] {
         let svg = super::stills::draw(&format!("hash-ring: A, B, C\nkeys a, b, c, d\n{story}"), None);
         assert_eq!(super::stills::texts(&svg).contains(&"keys moved"), is_counted, "{story}");
     }

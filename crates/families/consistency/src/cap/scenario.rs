@@ -25,3 +25,9 @@ pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
 pub(super) fn stored(node: &Site, world: &World<Site>) -> Values {
     register(Some(node.books.taken(world.config())))
 }
+
+/// The result of a read: the number of seats sold.
+pub(super) fn access(record: &Record<Site>) -> Option<Access> {
+    let super::Ret::Count(sold) = record.reply()? else { return None };
+    Some(Access::Read(register(Some(sold))))
+}

@@ -3,7 +3,7 @@
 use lab::info::scenario::Rows;
 use lab::prelude::*;
 
-use super::{Node, Note};
+use super::{Node, Note, Ret};
 
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
     settings: &[("begin-every-ms", "0"), ("latency-ms", "10..11")],
@@ -19,6 +19,9 @@ pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
 };
 
 pub(super) fn access(record: &Record<Node>) -> Option<Access> {
+    if let Some(Ret::Value(value)) = record.reply() {
+        return Some(Access::Read(register(Some(value))));
+    }
     record.notes().find_map(|note| match *note {
         Note::Began { tx, client } => Some(Access::Begin { label: format!("T{tx}"), client }),
         _ => None,

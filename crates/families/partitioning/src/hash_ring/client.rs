@@ -27,7 +27,8 @@ pub struct Client {
     timeouts: usize,
     /// Whether the view has changed since the latest request was sent.
     is_view_new: bool,
-    ejections: Ejections,
+    /// The servers that this client has stopped using.
+    pub ejections: Ejections,
 }
 
 impl Actor<HashRing> for Client {

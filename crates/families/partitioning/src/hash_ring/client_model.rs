@@ -7,6 +7,7 @@ use lab::prelude::*;
 use sim::Presence;
 
 use super::lab::HashRingLab;
+use super::lab::ring::newest_view;
 use super::{Client, Config, DurableState, Epoch, HashRing, HashRingOracle, KeyOp, Msg, Note, Op, Ret, Timer, Version};
 
 /// A disk with more unsynced writes than this is overloaded.
@@ -106,7 +107,7 @@ impl ClientModel<HashRingLab> for RingClients {
     }
 
     /// Counts the keys whose newest acknowledged value is on no server and in no message, or was lost in a forced
-    /// removal. Sample data counts as acknowledged.
+    /// removal or an eviction. Sample data counts as acknowledged.
     fn lost_writes(&self, world: &World<HashRing>, oracle: &HashRingOracle) -> u64 {
         let config = world.config();
         // Only a removal can lose a sample, but that may have moved there from any server.
@@ -120,15 +121,21 @@ impl ClientModel<HashRingLab> for RingClients {
             samples.iter().map(|(key, stored)| (key, stored.version)).collect();
         missing.extend(oracle.acknowledged());
 
-        for node in world.node_ids().filter(|&node| config.is_server(node)) {
+        // An evicted server deletes its values as soon as it hears of that.
+        let members = config.cache.then(|| newest_view(world).all_members());
+        let keeps_values = |node: &NodeId| members.as_ref().map_or(config.is_server(*node), |it| it.contains(node));
+        let has_value =
+            |key: &str, needed: Version, stored: Version| stored >= needed && oracle.is_current(key, stored);
+        for node in world.node_ids().filter(keeps_values) {
             let state = DurableState::of(node, world);
-            missing.retain(|&key, version| state.keys.get(key).is_none_or(|stored| stored.version < *version));
+            missing
+                .retain(|&key, &mut needed| state.keys.get(key).is_none_or(|it| !has_value(key, needed, it.version)));
         }
 
         for flight in world.flights() {
             if let Msg::Batch { keys, .. } = flight.msg {
-                missing.retain(|&key, version| {
-                    !keys.iter().any(|(sent, stored)| sent == key && stored.version >= *version)
+                missing.retain(|&key, &mut needed| {
+                    !keys.iter().any(|(sent, stored)| sent == key && has_value(key, needed, stored.version))
                 });
             }
         }

@@ -30,12 +30,17 @@ impl Ejections {
     /// Chooses the first server clockwise from a key that is not ejected. If all are, it takes them all back.
     pub fn choose(&mut self, table: &Table, key: &str, now_us: u64) -> Option<NodeId> {
         self.until_us.retain(|_, until_us| *until_us > now_us);
-        let order = table.preference_list(key, table.nodes().len() as u32);
-        if order.iter().all(|server| self.until_us.contains_key(server)) {
+        if self.server_for(table, key).is_none() {
             self.until_us.clear();
         }
 
-        self.asked = order.into_iter().find(|server| !self.until_us.contains_key(server));
+        self.asked = self.server_for(table, key);
         self.asked
+    }
+
+    /// The first server clockwise from a key that was not ejected at the latest request.
+    pub fn server_for(&self, table: &Table, key: &str) -> Option<NodeId> {
+        let order = table.preference_list(key, table.nodes().len() as u32);
+        order.into_iter().find(|server| !self.until_us.contains_key(server))
     }
 }

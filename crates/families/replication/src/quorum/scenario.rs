@@ -50,6 +50,9 @@ pub(super) fn stored(node: &Node) -> Option<Values> {
 }
 
 pub(super) fn access(record: &Record<Node>) -> Option<Access> {
-    let Ret::Value(value) = record.reply()? else { return None };
-    Some(Access::Read(register(*value)))
+    match record.reply()? {
+        Ret::Value(value) => Some(Access::Read(register(*value))),
+        Ret::Siblings(values) => Some(Access::Read(values.iter().flat_map(|value| register(*value)).collect())),
+        Ret::Done | Ret::Failed | Ret::Refused => None,
+    }
 }

@@ -165,9 +165,15 @@ fn draw_clockwise_walk(out: &mut Drawing, model: &Model<'_>, start: u32, halo: f
     let lane = inside_tiles - (0.07 * frame.radius).max(10.0);
     let point = |position: u32, offset: f64| frame.point(position, offset).to_array();
 
+    // The walk passes a server that the client has ejected, or whose site already has a copy.
+    let replicas = shown_replicas(model);
+    let servers = model.ring.servers_of(model.circle);
+    let mut stops = model.circle.walk(start, servers.len());
+    stops.retain(|(token, is_new)| *is_new && servers[token.member].is_some_and(|it| replicas.contains(&it)));
+
     let mut from = start;
     let mut is_owner = true;
-    for (token, _) in model.circle.walk(start, shown_replicas(model).len()).into_iter().filter(|(_, is_new)| *is_new) {
+    for (token, _) in stops {
         let out = &mut out.scope(model.circle.name(token.member));
         let to = token.position;
         let tip = if token.index == 0 { inside_tiles - 1.0 } else { -frame.band / 2.0 - 5.0 };

@@ -233,6 +233,8 @@ impl RingArranger {
     }
 
     fn lay_out(&mut self, stage: &Stage, CacheKey { viewport, input, reveal, ring, .. }: &CacheKey) -> Layout {
+        let compared = reveal.ring_baseline.as_ref().map(|baseline| baseline.apply(ring));
+        let ring = compared.as_ref().unwrap_or(ring);
         let frame = Frame::new(*viewport, reveal);
         let resting = input.trial.as_ref().unwrap_or(ring.planned());
         let drag = |held: &HeldToken| resting.with_token(resting.member(&held.server)?, held.index, held.position);

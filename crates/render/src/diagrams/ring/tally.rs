@@ -116,19 +116,23 @@ impl Tally {
             return Some("Keys that would move".to_owned());
         }
         let change = ring.change.as_ref()?;
-        let only_in = |a: &Membership, b: &Membership| {
-            a.servers.iter().map(|(name, _)| name).find(|name| b.servers.iter().all(|it| it.0 != **name)).cloned()
+        let joined = only_in(&change.after, &change.before.membership, renames);
+        let left = only_in(&change.before.membership, &change.after, renames);
+        let (servers, verb, past) = match (joined.is_empty(), left.is_empty()) {
+            (false, true) => (joined, "join", "joined"),
+            (true, false) => (left, "leave", "left"),
+            _ if ring.next.is_some() => return Some("Keys that move now".to_owned()),
+            _ => return Some("Keys that the last change moved".to_owned()),
         };
-        let joined = only_in(&change.after, &change.before.membership);
-        let left = only_in(&change.before.membership, &change.after);
-        let [joined, left] = [joined, left].map(|id| id.map(|id| renames.name(&id).to_owned()));
-        Some(match (joined, left, ring.next.is_some()) {
-            (Some(name), _, true) => format!("Keys that move as {name} joins"),
-            (Some(name), _, false) => format!("Keys that moved when {name} joined"),
-            (_, Some(name), true) => format!("Keys that move as {name} leaves"),
-            (_, Some(name), false) => format!("Keys that moved when {name} left"),
-            (.., true) => "Keys that move now".to_owned(),
-            (.., false) => "Keys that the last change moved".to_owned(),
+
+        let (subject, ending) = match servers[..] {
+            [only] => (only.to_owned(), "s"),
+            _ => (count(servers.len(), "server"), ""),
+        };
+        Some(if ring.next.is_some() {
+            format!("Keys that move as {subject} {verb}{ending}")
+        } else {
+            format!("Keys that moved when {subject} {past}")
         })
     }
 
@@ -155,6 +159,12 @@ impl Tally {
         }
         text
     }
+}
+
+/// The names of the servers that one membership has and another lacks.
+fn only_in<'a>(members: &'a Membership, other: &Membership, renames: &'a Renames) -> Vec<&'a str> {
+    let ids = members.servers.iter().map(|(id, _)| id);
+    ids.filter(|id| other.servers.iter().all(|(known, _)| known != *id)).map(|id| renames.name(id)).collect()
 }
 
 /// On a placed ring, a key's position stands for its hash.

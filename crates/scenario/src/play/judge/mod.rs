@@ -72,7 +72,10 @@ impl<'a> Judge<'a> {
                 let node = claim.node.as_ref().and_then(Node::id);
                 let place = node.map(|node| format!(" at {}", self.playhead.cast[node].name)).unwrap_or_default();
                 let has_traffic = self.playhead.metric("client-served") + self.playhead.metric("client-failed") > 0;
-                let advice = if has_traffic && node.is_none() {
+                let has_other = self.playhead.history.attempts.iter().any(|it| it.kind == Kind::Other);
+                let advice = if has_other && claim.kind.is_some() {
+                    "For any other operation, claim its `request`: `request succeeds`"
+                } else if has_traffic && node.is_none() {
                     "For all clients' work, use a metric: `no client-failed`"
                 } else {
                     ""

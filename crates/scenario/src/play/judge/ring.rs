@@ -1,4 +1,4 @@
-//! Judges claims about a whole ring: the keys that its latest change moved, and its balance.
+//! Judges claims about a whole ring: the keys that a line moved, and its balance.
 
 use view::lens::ring::{Key, Ring, count, percent};
 
@@ -35,19 +35,22 @@ pub(super) fn judge(playhead: &Playhead, claim: &RingClaim) -> Result<Verdict, P
     let has_moved = |key: &&Key| key.previous != ring.owner(key);
     let fits = |key: &&Key| has_moved(key) == *is_move && (target.is_none() || ring.owner(key) == target);
     let moved: Vec<_> = ring.keys.iter().filter(has_moved).collect();
-    let percent = (100 * moved.len()).checked_div(ring.keys.len()).unwrap_or(0);
-    let summary = format!("the last change moved {} of {} ({percent}%)", moved.len(), count(ring.keys.len(), "key"));
+    // As in the picture, the keys that were written after the change do not count.
+    let counted = || ring.keys.iter().filter(|key| !key.is_new);
+    let total = counted().count();
+    let percent = (100 * moved.len()).checked_div(total).unwrap_or(0);
+    let summary = format!("the last change moved {} of {} ({percent}%)", moved.len(), count(total, "key"));
 
     Ok(match keys {
-        KeySet::Amount(bound) => {
-            Verdict::new(bound.admits_part(ring.keys.iter().filter(fits).count(), ring.keys.len()), summary)
-        }
-        KeySet::OnlyOf(node) => {
-            let source = server_index(node)?;
-            Verdict::new(
-                !moved.is_empty() && moved.iter().all(|key| key.previous == Some(source) && fits(key)),
-                summary,
-            )
+        KeySet::Amount(bound) => Verdict::new(bound.admits_part(counted().filter(fits).count(), total), summary),
+        KeySet::OnlyOf(nodes) => {
+            let sources: Vec<usize> = nodes.iter().map(server_index).collect::<Result<_, _>>()?;
+            let is_theirs = |key: &Key| key.previous.is_some_and(|owner| sources.contains(&owner));
+            let summary = match moved.iter().find(|key| !is_theirs(key)) {
+                Some(other) => format!("{summary}, such as {}", describe_move(playhead, &ring, other)),
+                None => summary,
+            };
+            Verdict::new(!moved.is_empty() && moved.iter().all(|key| is_theirs(key) && fits(key)), summary)
         }
         KeySet::One(name) => {
             let key = find_key(&ring, name)?;
@@ -55,6 +58,14 @@ pub(super) fn judge(playhead: &Playhead, claim: &RingClaim) -> Result<Verdict, P
             Verdict::new(fits(&key), format!("it {} {owner}", if has_moved(&key) { "moved to" } else { "stayed on" }))
         }
     })
+}
+
+/// A key with its former owner: "cpu from Oak".
+fn describe_move(playhead: &Playhead, ring: &Ring, key: &Key) -> String {
+    match key.previous.and_then(|owner| playhead.cast.with_id(&ring.servers[owner].name)) {
+        Some(owner) => format!("{} from {}", key.name, playhead.cast[owner].name),
+        None => key.name.clone(),
+    }
 }
 
 fn balance(ring: &Ring) -> Verdict {

@@ -9,6 +9,7 @@ mod replies;
 mod request;
 mod ring;
 mod ring_positions;
+mod ring_requests;
 mod wait;
 
 use std::collections::BTreeMap;
@@ -146,7 +147,7 @@ impl Performer {
                 self.play_repair()?;
             }
             Action::WaitFor(_) | Action::Settle if *self.next.kind() != Next::Other => return self.play_briefly(),
-            Action::Wait(length_us) => return self.playhead.play_for(*length_us),
+            Action::Wait(length_us) => return self.playhead.wait(*length_us),
             Action::Say => self.playhead.play_for(second_us / 4)?,
             _ => self.playhead.play_for(second_us)?,
         }

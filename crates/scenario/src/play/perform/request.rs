@@ -197,35 +197,22 @@ impl Performer {
             Some(&OpArg::Number(number)) => usize::try_from(number).ok(),
             _ => None,
         };
-        self.playhead.history.attempts.push(Attempt {
-            kind,
-            node,
-            server,
-            at_us,
-            datum,
-            is_work: false,
-            is_fault: request.op.fault == OpFault::Always,
-            count,
-            other_parts: 0,
-            found,
-            end: None,
-            result: None,
-        });
+        let is_fault = request.op.fault == OpFault::Always;
+        let attempt = Attempt { server, is_fault, count, found, ..Attempt::new(kind, node, at_us, datum) };
+        self.playhead.history.attempts.push(attempt);
     }
 
     /// Warns if a client has sent nothing for a request that names a key.
     fn check_effect(&mut self, request: &Request) {
-        let (session, step) = (&self.playhead.session, self.playhead.session.step_count());
         let is_key = |(arg, _): &(&ArgInfo, _)| matches!(arg.kind, ArgKind::Key(..) | ArgKind::Text(..));
         let Some((arg, Some(Argument::Text(key)))) = request.op.args.iter().zip(&request.arguments).find(is_key) else {
             return;
         };
         let is_work = self.playhead.history.attempts.last().is_some_and(|it| it.is_work);
-        let event = session.event(step);
+        let record = self.playhead.latest_record();
 
-        let is_idle = messages(event.as_ref()).next().is_none()
-            && last_due_us(event.as_ref()) == 0
-            && session.notes(step).is_empty();
+        let is_idle =
+            messages(&record).next().is_none() && last_due_us(&record) == 0 && record.notes().next().is_none();
         if is_idle
             && !is_work
             && self.playhead.metric("client-waiting") == 0
@@ -249,21 +236,8 @@ impl Performer {
             time_us: at_us,
             is_unanswered: result.is_none(),
         });
-        let datum = Datum::new(key, "");
-        self.playhead.history.attempts.push(Attempt {
-            kind: Kind::Read,
-            node,
-            server: None,
-            is_fault: false,
-            at_us,
-            datum,
-            is_work: true,
-            count: None,
-            other_parts: 0,
-            found: Vec::new(),
-            end,
-            result,
-        });
+        let read = Attempt::new(Kind::Read, node, at_us, Datum::new(key, ""));
+        self.playhead.history.attempts.push(Attempt { is_work: true, end, result, ..read });
     }
 
     /// Gives a request's command, without recording or playing it.

@@ -1,4 +1,4 @@
-//! Plays the lines about a ring's servers and keys.
+//! Plays the lines about a ring's servers and keys. [`super::ring_requests`] has the reads and writes.
 //!
 //! Requests before the first step place the servers by their names and write the keys. A shared run therefore replays
 //! without the scenario, and display names have no effect on it.
@@ -66,12 +66,9 @@ impl Performer {
                 sentences.collect::<Result<Vec<_>, _>>()?.join(" ")
             }
             RingAction::Remove(nodes) => self.remove_from_ring(&self.playhead.nodes(nodes)?)?,
-            RingAction::LookUp(key) => {
-                format!("{key} belongs to {}.", self.access(key, NamedOp::new("get").text(key))?)
-            }
-            RingAction::Write(key, value) => {
-                format!("{key}={value} goes to {}.", self.access(key, NamedOp::new("put").text(key).number(*value))?)
-            }
+            RingAction::LookUp(key) => self.look_up(key)?,
+            RingAction::Read(key) => self.read_key(key)?,
+            RingAction::Write(key, value) => self.write_key(key, *value)?,
             RingAction::Vnodes(number) => {
                 let nodes = count(*number, "virtual node");
                 let op = NamedOp::new("virtual-nodes").number(i64::try_from(*number).unwrap_or(i64::MAX));
@@ -103,39 +100,6 @@ impl Performer {
     pub(super) fn latest_failure(&self) -> Option<String> {
         let request = self.playhead.history.requests.last()?;
         request.outcome.reason_naming(&self.name(request.id.node.index()))
-    }
-
-    /// Plays a request of the client, and returns whether it was answered.
-    fn ask_ring(&mut self, op: NamedOp) -> Result<bool, Problem> {
-        let playhead = &mut self.playhead;
-        let clients = playhead.cast.members.iter().filter(|member| member.is_client);
-        let client = clients.min_by_key(|member| !member.is_running()).map(|member| member.id.clone());
-        playhead.history.forget_notes();
-        playhead.request(client.unwrap_or_default(), op)?;
-        playhead.history.follow_latest_request(&playhead.session);
-        playhead.play_until(|it| it.history.has_new_note("answered"))
-    }
-
-    /// Reads or writes a key, and returns its owner for the end of a caption.
-    fn access(&mut self, key: &str, op: NamedOp) -> Result<String, Problem> {
-        let is_answered = self.ask_ring(op)?;
-        Ok(match self.playhead.owner(key) {
-            Ok(node) if let Some(reason) = self.latest_failure() => {
-                format!("{}, but the request gets no answer, because {reason}", self.name(node))
-            }
-            Ok(node) if is_answered => self.name(node),
-            Ok(node) => format!("{}, but the request gets no answer", self.name(node)),
-            Err(_) => "no server".to_owned(),
-        })
-    }
-
-    fn write_keys(&mut self, keys: &[String]) -> Result<(), Problem> {
-        for key in keys {
-            if !self.ask_ring(NamedOp::new("put").text(key).number(1))? {
-                return Err(Problem::in_run(format!("no server stores {key}: {}", self.playhead.cast.describe())));
-            }
-        }
-        Ok(())
     }
 
     fn add_keys(&mut self, keys: &Keys) -> Result<String, Problem> {

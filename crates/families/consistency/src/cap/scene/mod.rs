@@ -122,6 +122,10 @@ impl SceneModel<ShopLab> for ShopScene {
     fn stored(&self, node: NodeId, context: LabContext<'_, ShopLab>) -> Option<Values> {
         Some(crate::cap::scenario::stored(context.world.node(node)?, context.world))
     }
+
+    fn access(&self, record: &Record<Site>, _: LabContext<'_, ShopLab>) -> Option<Access> {
+        crate::cap::scenario::access(record)
+    }
 }
 
 impl Answers<ShopLab> for ShopScene {

@@ -80,6 +80,11 @@ impl SceneModel<CqrsLab> for CqrsScene {
         }
     }
 
+    fn access(&self, record: &Record<Node>, _: LabContext<'_, CqrsLab>) -> Option<Access> {
+        let super::Ret::Answer(view) = record.reply()? else { return None };
+        Some(Access::Read(register(Some(view.value))))
+    }
+
     fn scene(&self, context: LabContext<'_, CqrsLab>) -> Scene {
         let world = context.world;
         let mut scene = Scene {

@@ -75,6 +75,11 @@ impl SceneModel<BankLab> for BankScene {
         }
     }
 
+    fn access(&self, record: &Record<Node>, _: LabContext<'_, BankLab>) -> Option<Access> {
+        let Reply::Read(seen) = record.reply()? else { return None };
+        Some(Access::Read(register(Some(seen.state.balance))))
+    }
+
     fn scene(&self, context: LabContext<'_, BankLab>) -> Scene {
         let LabContext { world, oracle, .. } = context;
         let (now_us, balance) = (world.time_us(), oracle.ledgers[ACCOUNT as usize].balance);

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::hash_ring::{
-    Bugs, Change as MembershipChange, Config, HashRing, HashRingOracle, KEY_BYTES_MAX, Members, Rings,
+    Bugs, Change as MembershipChange, Client, Config, HashRing, HashRingOracle, KEY_BYTES_MAX, Members, Rings,
     Scheme as PlacementScheme, VNODES_MAX, View, WEIGHT_MAX,
 };
 use sim::{NodeId, Set, World};
@@ -74,7 +74,10 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
     let server_views: Vec<Server> = servers.iter().map(|&id| server(world, &view, id, names)).collect();
     let others = other_keys(world, oracle);
     let scale = config.positions.as_ref().filter(|it| !it.is_empty()).map(|it| super::positions::scale_of(it.grid));
-    let example = key(&example_key(world));
+    let mut example = key(&example_key(world));
+    if let Some(client) = followed_client(world).filter(|_| config.client_ejection) {
+        example.replicas = indexes_of(client.ejections.server_for(client.rings.current(), &example.name).as_slice());
+    }
 
     // The list of keys is expensive, so the caller's previous list is reused if its inputs are unchanged.
     let has_same_keys = |known: &&Ring| {
@@ -170,17 +173,21 @@ pub(super) fn other_keys<'a>(world: &'a World<HashRing>, oracle: &'a HashRingOra
     written.map(String::as_str).filter(|key| !world.config().uses_key(key)).collect()
 }
 
+/// The client whose requests the picture looks up, if any.
+fn followed_client(world: &World<HashRing>) -> Option<&Client> {
+    let config = world.config();
+    if config.follow_requests { world.node(NodeId(config.servers))?.client() } else { None }
+}
+
 /// The key whose lookup is shown until the user types a key.
 fn example_key(world: &World<HashRing>) -> String {
-    let config = world.config();
-    if config.follow_requests
-        && let Some(client) = world.node(NodeId(config.servers)).and_then(HashRing::client)
+    if let Some(client) = followed_client(world)
         && let Some(op) =
             client.requests.current.as_ref().map(|job| &job.op).or(client.last_result.as_ref().map(|(op, _)| op))
     {
         return op.key().to_owned();
     }
-    config.key_name(1)
+    world.config().key_name(1)
 }
 
 /// Returns the members with the queued changes to virtual nodes applied, or `None` if those change nothing.
@@ -201,7 +208,7 @@ fn queued_members(world: &World<HashRing>, newest: &Members) -> Option<Members> 
 }
 
 /// The newest view of any running node. While the administrator is up, this is the administrator's view.
-pub(super) fn newest_view(world: &World<HashRing>) -> View {
+pub(in crate::hash_ring) fn newest_view(world: &World<HashRing>) -> View {
     let views = world.node_ids().filter_map(|id| world.node(id)).map(|node| match node {
         HashRing::Server(server) => &server.view,
         HashRing::Client(client) => &client.view,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use algorithms::bounded::LastN;
 use check::{At, Board, Property, Reason};
 use sim::{Command, Event, Map, NodeId, Outcome, Record, Set, Write};
 
@@ -27,6 +28,9 @@ struct AckedWrite {
     deletion: Option<(NodeId, u64)>,
 }
 
+/// The most replaced versions that are remembered for one key.
+const REPLACED_MAX: usize = 128;
+
 #[derive(Clone, Debug)]
 pub(super) struct DurabilityCheck {
     /// Whether R + W > N. Otherwise nothing is promised.
@@ -35,6 +39,9 @@ pub(super) struct DurabilityCheck {
     eviction: Option<&'static str>,
     /// The newest acknowledged write of each key.
     acked: BTreeMap<String, AckedWrite>,
+    /// By key, the versions that a later write has replaced although its own version is lower, each with the step in which that
+    /// write was acknowledged. Versions start over once a key's server has left without a handoff.
+    replaced: BTreeMap<String, LastN<(Version, u64), REPLACED_MAX>>,
     /// For each open operation, the newest write of its key that was acknowledged before the operation began.
     open: Map<Origin, Option<AckedWrite>>,
     /// The sender of the message that the current step delivers.
@@ -55,6 +62,7 @@ impl DurabilityCheck {
             quorums_overlap: config.read_quorum + config.write_quorum > config.replicas,
             eviction: config.client_ejection.then_some("each client ejects servers by itself"),
             acked: BTreeMap::new(),
+            replaced: BTreeMap::new(),
             open: Map::new(),
             sender: None,
             change_step: None,
@@ -66,6 +74,22 @@ impl DurabilityCheck {
 
     pub(super) fn acknowledged(&self) -> impl Iterator<Item = (&String, Version)> {
         self.acked.iter().map(|(key, acked)| (key, acked.version))
+    }
+
+    /// Whether a stored version of a key is the newest acknowledged write, or a later one.
+    pub(super) fn is_current(&self, key: &str, version: Version) -> bool {
+        self.acked.get(key).is_none_or(|acked| self.includes(key, *acked, version))
+    }
+
+    /// Whether a version of a key is the write `acked`, or a later one.
+    fn includes(&self, key: &str, acked: AckedWrite, version: Version) -> bool {
+        let replaced = self.replaced.get(key).into_iter().flatten();
+        if replaced.clone().any(|&(old, step)| old == version && step <= acked.step) {
+            return false;
+        }
+        let is_later_write = self.open.contains_key(&version.origin)
+            || self.acked.get(key).is_some_and(|newest| newest.version == version);
+        version >= acked.version || (self.eviction.is_some() && is_later_write)
     }
 
     pub(super) fn on_note(&mut self, board: &mut Board, at: At, note: &Note) {
@@ -104,12 +128,13 @@ impl DurabilityCheck {
 
     /// Checks a completed operation against the writes that preceded it, and records it if it is a write.
     fn on_answer(&mut self, board: &mut Board, at: At, origin: Origin, op: &KeyOp, stored: Option<Versioned>) {
-        let Some(preceding) = self.open.remove(&origin) else { return };
+        let Some(&preceding) = self.open.get(&origin) else { return };
+        let missed =
+            preceding.filter(|&acked| stored.is_none_or(|stored| !self.includes(op.key(), acked, stored.version)));
+        self.open.remove(&origin);
         self.answered += 1;
 
-        if let Some(acked) = preceding
-            && stored.is_none_or(|stored| stored.version < acked.version)
-        {
+        if let Some(acked) = missed {
             self.stale_results += 1;
             let reason = |_: &check::Names| self.explain_lost_write(acked, origin, op, stored);
             if let Some(why) = self.eviction {
@@ -125,6 +150,9 @@ impl DurabilityCheck {
             let acked = AckedWrite { version, value, step: at.step, deletion: None };
             let newest = self.acked.entry(key.clone()).or_insert(acked);
             if newest.version < version {
+                *newest = acked;
+            } else if self.eviction.is_some() && preceding.is_some_and(|earlier| earlier.version == newest.version) {
+                self.replaced.entry(key.clone()).or_default().push((newest.version, at.step));
                 *newest = acked;
             }
         }
@@ -243,6 +271,29 @@ mod tests {
     fn a_later_write_with_a_lower_version_is_rejected() {
         assert!(!after_a_write(put(2), stored(6, 2, 2)).violated());
         assert!(after_a_write(put(2), stored(1, 2, 2)).violated());
+    }
+
+    /// Acknowledges x=1, evicts a server, acknowledges x=2 under a lower version, and lets a read find this.
+    fn stale_results_after_an_eviction(found: Option<Versioned>) -> u64 {
+        let notes = [
+            invoked(1, put(1)),
+            answered(1, put(1), stored(5, 1, 1)),
+            Note::DeclaredDead { server: NodeId(0) },
+            invoked(2, put(2)),
+            answered(2, put(2), stored(1, 2, 2)),
+            invoked(3, get()),
+            answered(3, get(), found),
+        ];
+        let mut check = DurabilityCheck::new(&test_config());
+        board_after(&mut check, &notes);
+        check.stale_results
+    }
+
+    #[test]
+    fn after_an_eviction_a_write_replaces_a_higher_version() {
+        assert_eq!(stale_results_after_an_eviction(stored(1, 2, 2)), 0);
+        assert_eq!(stale_results_after_an_eviction(stored(5, 1, 1)), 1, "the evicted value has come back");
+        assert_eq!(stale_results_after_an_eviction(None), 1);
     }
 
     #[test]

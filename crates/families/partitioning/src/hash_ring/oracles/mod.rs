@@ -94,6 +94,12 @@ impl HashRingOracle {
         self.durability.acknowledged()
     }
 
+    /// Whether a stored version of a key is its newest acknowledged write, or a later one.
+    #[must_use]
+    pub fn is_current(&self, key: &str, version: Version) -> bool {
+        self.durability.is_current(key, version)
+    }
+
     /// The keys that forced removals have cost, each with the first epoch without its value.
     pub fn lost_keys(&self) -> impl Iterator<Item = (&String, Epoch)> {
         self.losses.keys.iter().map(|(key, &(_, epoch))| (key, epoch))

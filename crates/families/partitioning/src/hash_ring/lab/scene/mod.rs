@@ -222,14 +222,15 @@ impl RingScene {
             |label, level: &Level| Headline::formatted(label, level.history(now_us), |percent| format!("{percent}%"));
         let busiest = share("Busiest owns", &self.busiest_percent);
         let moved = share("Keys last moved", &self.moved_percent);
-        vec![
-            busiest.warn_if(self.busiest.is_some_and(Busiest::is_overloaded)),
-            match (self.lost_count(oracle), &self.rebalance) {
-                (lost @ 1.., _) => Headline::count("Keys lost", vec![lost]).warn_if(true),
-                (0, Some(rebalance)) if self.has_moved_keys => moved.warn_if(rebalance.needless > 0),
-                (0, _) => moved.showing("–"),
-            },
-        ]
+        let mut headlines = vec![busiest.warn_if(self.busiest.is_some_and(Busiest::is_overloaded))];
+        headlines.extend(match (self.lost_count(oracle), &self.rebalance) {
+            (lost @ 1.., _) => Some(Headline::count("Keys lost", vec![lost]).warn_if(true)),
+            // A story's picture has its own count, which covers all changes of a line.
+            _ if self.config.follow_requests => None,
+            (0, Some(rebalance)) if self.has_moved_keys => Some(moved.warn_if(rebalance.needless > 0)),
+            (0, _) => Some(moved.showing("–")),
+        });
+        headlines
     }
 }
 
@@ -346,6 +347,16 @@ impl SceneModel<HashRingLab> for RingScene {
         };
         // Keys on the move have the hue of their new server.
         Some(MessageLabel { has_receiver_hue: matches!(msg, Msg::Batch { .. }), ..MessageLabel::new(text) })
+    }
+
+    fn stored(&self, node: NodeId, context: Context<'_>) -> Option<Values> {
+        let keys = &context.world.node(node)?.server()?.state.keys;
+        Some(keys.iter().map(|(key, stored)| (key.clone(), stored.value.to_string())).collect())
+    }
+
+    fn access(&self, record: &Record<HashRing>, _: Context<'_>) -> Option<Access> {
+        let Ret::Value(value) = record.reply()? else { return None };
+        Some(Access::Read(lab::info::scenario::register(*value)))
     }
 
     fn answers(&self) -> Option<&dyn Answers<HashRingLab>> {
