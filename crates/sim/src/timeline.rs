@@ -5,6 +5,8 @@
 //! steps ([`Timeline::record`]). Recording therefore costs nothing until it is read, and memory does not grow with the
 //! length of a run, except for the oracles' state.
 
+mod counterfactual;
+
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::rc::Rc;

@@ -24,7 +24,9 @@ impl Window {
         Self { length_us, restarted_us: 0, now_us: 0 }
     }
 
-    pub(crate) const fn at(self, now_us: u64) -> Self {
+    /// The same window at a later time, as if it had not been restarted since.
+    #[must_use]
+    pub const fn at(self, now_us: u64) -> Self {
         Self { now_us, ..self }
     }
 

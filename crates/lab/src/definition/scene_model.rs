@@ -26,7 +26,7 @@ use crate::input::names::Names;
 /// | More of the picture | `observe`, `label` |
 /// | Findings | `callout`, `answers` |
 /// | Buttons | `act`, `actions` |
-/// | A scenario's claims | `changing_role`, `states`, `stored`, `access` |
+/// | A scenario's claims | `changing_role`, `states`, `events`, `stored`, `access` |
 pub trait SceneModel<L: Lab>: CloneModel<L> {
     /// Returns a node's display name and kind.
     fn identity(&self, node: NodeId, names: &Names) -> Identity;
@@ -75,6 +75,12 @@ pub trait SceneModel<L: Lab>: CloneModel<L> {
     /// Returns a node's states, from ground truth, for a scenario's claims. It runs after every step, so it should format no text.
     fn states(&self, _node: NodeId, _context: LabContext<'_, L>) -> States {
         States::new()
+    }
+
+    /// Returns the names of the latest step's events that no note reports, for a scenario's claims. Unlike a note, such an event is
+    /// no part of the digest.
+    fn events(&self, _record: &Record<L::Protocol>, _context: LabContext<'_, L>) -> Vec<&'static str> {
+        Vec::new()
     }
 
     /// Returns the data that a running node holds.

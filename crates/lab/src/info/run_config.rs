@@ -16,13 +16,19 @@ pub struct RunConfig<'a> {
     pub info: &'static LabInfo,
     pub variant: &'static VariantInfo,
     settings: &'a Settings,
+    are_bugs_off: bool,
 }
 
 impl<'a> RunConfig<'a> {
     /// Creates a configuration. `session::Run::config` returns the one for an existing run.
     #[must_use]
     pub const fn new(info: &'static LabInfo, variant: &'static VariantInfo, settings: &'a Settings) -> Self {
-        Self { info, variant, settings }
+        Self { info, variant, settings, are_bugs_off: false }
+    }
+
+    /// Returns the same settings, including those of the variant, with all bug flags off.
+    pub(crate) const fn without_bugs(self) -> Self {
+        Self { are_bugs_off: true, ..self }
     }
 
     /// Returns a parameter's range, or its default if the lab does not offer it.
@@ -130,7 +136,7 @@ impl<'a> RunConfig<'a> {
     /// Returns the bug flags, with only the flag named after the variant set, if there is one.
     #[must_use]
     pub fn bugs<B: Flags>(&self) -> B {
-        B::only(self.variant.id).unwrap_or_default()
+        if self.are_bugs_off { B::default() } else { B::only(self.variant.id).unwrap_or_default() }
     }
 }
 

@@ -58,8 +58,10 @@ pub struct ScenarioInfo {
     pub advice: &'static str,
     /// The words for a unit of work, which a line may add or count: `enqueue 3 jobs`.
     pub nouns: &'static str,
-    /// Words for events, each with the names of the notes that they mean.
+    /// Words for events, each with the names that they mean: those of notes, or from `SceneModel::events`.
     pub events: Pairs,
+    /// Events whose message a node sends at an earlier event, each with that one. A fault `before` the first comes before the second.
+    pub sent_at: Pairs,
     /// The notes that hand work to another node. They count at the node that their step sends to.
     pub handovers: &'static str,
     /// The notes that end a phase whose successor may be over within the same step. The still of a wait for one shows its moment.
@@ -102,6 +104,7 @@ impl ScenarioInfo {
         advice: "",
         nouns: "",
         events: &[],
+        sent_at: &[],
         handovers: "",
         phase_ends: "",
         states: &[],
@@ -161,6 +164,8 @@ pub struct Phrase {
     pub node: &'static str,
     /// A claim that marks the middle of the operation, where a fault on the next line strikes.
     pub midpoint: &'static str,
+    /// The notes that end the operation, if it begins by waiting for a timer. Its line plays until one of them.
+    pub last_notes: &'static str,
     /// Whether it tells of the operation that an earlier line began, if there is one: `Payments votes no`.
     pub is_outcome: bool,
 }
@@ -168,7 +173,7 @@ pub struct Phrase {
 impl Phrase {
     #[must_use]
     pub const fn new(verbs: &'static str, op: &'static str) -> Self {
-        Self { verbs, op, defaults: &[], settings: &[], node: "", midpoint: "", is_outcome: false }
+        Self { verbs, op, defaults: &[], settings: &[], node: "", midpoint: "", last_notes: "", is_outcome: false }
     }
 
     /// Sets the default arguments.
@@ -191,6 +196,11 @@ impl Phrase {
     #[must_use]
     pub const fn midpoint(self, midpoint: &'static str) -> Self {
         Self { midpoint, ..self }
+    }
+
+    #[must_use]
+    pub const fn until(self, last_notes: &'static str) -> Self {
+        Self { last_notes, ..self }
     }
 }
 
@@ -279,6 +289,13 @@ impl view::lens::LensQuery for LatestStep {
     type Answer = (Vec<Completion>, Option<Access>);
 }
 
+/// Asks for the [`SceneModel::events`](crate::definition::SceneModel::events) of the latest step.
+pub struct LatestEvents;
+
+impl view::lens::LensQuery for LatestEvents {
+    type Answer = Vec<&'static str>;
+}
+
 /// Asks for the facts about a node. There is no answer if it has been removed, or not added yet.
 pub struct FactsOf(pub NodeId);
 
@@ -311,7 +328,7 @@ impl view::lens::LensQuery for MessageNames {
     type Answer = Vec<&'static str>;
 }
 
-/// Asks for the running member of a Chord ring that is responsible for a key. There is no answer for a key outside the ring.
+/// Asks for the running member of a Chord ring that is responsible for a key. A key is taken modulo the size of the ring.
 pub struct OwnerOf(pub u64);
 
 impl view::lens::LensQuery for OwnerOf {

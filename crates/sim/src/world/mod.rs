@@ -285,6 +285,13 @@ impl<P: Protocol> World<P> {
         &self.config
     }
 
+    /// Returns a copy of this world that continues under another configuration.
+    pub(crate) fn with_config(&self, config: P::Config) -> Self {
+        let mut world = self.clone();
+        world.config = config;
+        world
+    }
+
     /// Returns the state that is independent of the protocol.
     #[must_use]
     pub const fn net(&self) -> &Net {

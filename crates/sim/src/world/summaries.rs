@@ -11,6 +11,7 @@ use crate::queue::Entry;
 use super::lists::Neighbors;
 use super::machines::Machine;
 use super::net::Net;
+use super::record::{Outcome, Record};
 use super::{Deferred, Node, TimerSlot, World};
 
 impl<P: Protocol> World<P> {
@@ -46,10 +47,7 @@ impl<P: Protocol> World<P> {
             machine.hash_clock_and_counters(&mut hasher);
             node.drive.hash(&mut hasher);
             node.hash_timers(&mut hasher);
-            for deferred in &node.deferred {
-                (deferred.write_number, deferred.cause).hash(&mut hasher);
-                deferred.effect.hash(&mut hasher);
-            }
+            node.hash_deferred(&mut hasher);
         }
 
         self.links.hash(&mut hasher);
@@ -61,6 +59,29 @@ impl<P: Protocol> World<P> {
         }
 
         self.net.hash_positions(&mut hasher);
+        hasher.finish()
+    }
+
+    /// Hashes all that the latest step has done: its effects with their payloads, and the state in which it has left its
+    /// node, or all nodes if it has none.
+    pub(crate) fn step_fingerprint(&self, record: &Record<P>) -> u64 {
+        let mut hasher = StableHasher::new(0);
+        for outcome in &record.outcomes {
+            match outcome {
+                // The slot also depends on what other nodes have sent.
+                Outcome::Sent { id, slot, .. } => (id, &self.messages[slot.0 as usize]).hash(&mut hasher),
+                _ => outcome.hash(&mut hasher),
+            }
+        }
+
+        for (index, (node, machine)) in self.nodes.iter().zip(&self.machines).enumerate() {
+            if record.event.node().is_none_or(|id| id.index() == index) {
+                node.state.hash(&mut hasher);
+                machine.hash_clock_and_counters(&mut hasher);
+                node.hash_timers(&mut hasher);
+                node.hash_deferred(&mut hasher);
+            }
+        }
         hasher.finish()
     }
 
@@ -95,6 +116,13 @@ impl<P: Protocol> Node<P> {
             + self.deferred.len() * size_of::<Deferred<P>>()
             + size_of_val(self.drive.durable.entries())
             + self.drive.pending() * size_of::<Write<P>>()
+    }
+
+    fn hash_deferred(&self, hasher: &mut StableHasher) {
+        for deferred in &self.deferred {
+            (deferred.write_number, deferred.cause).hash(hasher);
+            deferred.effect.hash(hasher);
+        }
     }
 
     /// Hashes the running timers, sorted by id.

@@ -15,12 +15,6 @@ const LEASE_READS_WITH_DRIFT: Flag = Flag {
     summary: "Reads rely on a lease, which allows each clock to drift by about 5 %. Make clocks drift far more, and cut the leader off.",
 };
 
-const NO_VOTE_GUARD: Flag = Flag {
-    name: "no-vote-guard",
-    title: "no guard against removed servers",
-    summary: "A removed server, which no longer hears from a leader, deposes one leader after another.",
-};
-
 static INFO: LabInfo = LabInfo {
     id: "raft-log",
     revision: 4,
@@ -46,7 +40,7 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::OVERLAPPING_CHANGES),
         bug(Bugs::CHANGE_BEFORE_OWN_TERM),
         bug(Bugs::SKIPS_JOINT),
-        bug(NO_VOTE_GUARD),
+        bug(raft::GuardBugs::NO_VOTE_GUARD),
     ],
     params: &[
         param(Config::NODES),

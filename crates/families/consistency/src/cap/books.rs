@@ -32,9 +32,12 @@ impl Books {
     }
 
     /// Counts a sale on the AP store.
-    pub fn add_sale(&mut self, site: NodeId) {
+    pub fn add_sale(&mut self, site: NodeId, config: &Config) {
         self.sold.tick(site);
-        self.single = (self.single.0 + 1, self.single.1 + 1);
+        if bug!(config, counter_called_vector_clock) {
+            // One version number for all sites cannot tell concurrent sales apart.
+            self.single = (self.single.0 + 1, self.single.1 + 1);
+        }
     }
 
     /// The number of sales on the AP store, as the site counts them.

@@ -27,7 +27,7 @@ impl Site {
                 self.bid(ticket, fx);
             }
         } else {
-            self.books.add_sale(me);
+            self.books.add_sale(me, config);
             self.save(fx);
             self.broadcast_books(fx);
             self.answer(Ret::Sold, fx);

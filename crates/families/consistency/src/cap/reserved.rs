@@ -50,7 +50,7 @@ impl Site {
     /// AP store: sells a seat that is free in the local copy, and tells the other sites afterward.
     fn sell_locally(&mut self, seat: u64, fx: &mut Fx<'_, Self>) {
         self.books.local_sales.insert(seat, 1 << fx.me().0);
-        self.books.add_sale(fx.me());
+        self.books.add_sale(fx.me(), fx.config());
         self.save(fx);
         self.broadcast_books(fx);
         self.answer(Ret::Booked(seat), fx);

@@ -1,5 +1,7 @@
 //! The scheduler: it picks a runnable thread and executes one of its instructions.
 
+use std::rc::Rc;
+
 use algorithms::threads::{Instruction, Machine, Program};
 use sim::{Disk, Fx, NodeId, Protocol, RequestId};
 
@@ -10,6 +12,8 @@ const DRAW_THREAD: u32 = 1;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Process {
+    /// The program that it has loaded. The machine's lines and locks mean nothing in another one.
+    program: Rc<Program>,
     pub machine: Machine,
     /// The thread whose turn it is under round robin.
     turn: usize,
@@ -26,7 +30,8 @@ impl Protocol for Process {
     type Note = Note;
 
     fn boot(_: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
-        let process = Self { machine: Machine::new(&fx.config().program), turn: 0 };
+        let program = Rc::clone(&fx.config().program);
+        let process = Self { machine: Machine::new(&program), program, turn: 0 };
         process.schedule(fx);
         process
     }
@@ -35,7 +40,7 @@ impl Protocol for Process {
 
     fn on_timer(&mut self, _: Timer, fx: &mut Fx<'_, Self>) {
         // A blocked thread is never scheduled.
-        let runnable: Vec<usize> = self.machine.runnable(&fx.config().program).collect();
+        let runnable: Vec<usize> = self.machine.runnable(&self.program).collect();
         let Some(&first) = runnable.first() else { return };
         let thread = match fx.config().scheduler {
             Scheduler::Random => runnable[fx.draw(DRAW_THREAD, 0, runnable.len() as u64 - 1) as usize],
@@ -59,7 +64,7 @@ impl Protocol for Process {
 
     /// Restarts the scheduler when the user hands control back to it.
     fn load_timer(&self, _: NodeId, config: &Config) -> Option<(Timer, u64)> {
-        let has_work = self.machine.runnable(&config.program).next().is_some();
+        let has_work = self.machine.runnable(&self.program).next().is_some();
         (has_work && config.scheduler != Scheduler::ByHand).then_some((Timer::Tick, INSTRUCTION_US))
     }
 }
@@ -73,7 +78,7 @@ impl Process {
 
     /// Runs up to `most` instructions of one thread.
     fn run(&mut self, thread: usize, most: u64, fx: &mut Fx<'_, Self>) {
-        let (program, before) = (&fx.config().program, self.machine.memory.clone());
+        let (program, before) = (&self.program, self.machine.memory.clone());
         let (mut last, mut count, mut overwrote) = (None, 0, None);
         while count < most
             && let Some(step) = execute(&mut self.machine, program, thread)
@@ -93,7 +98,7 @@ impl Process {
 
     /// Notes what a thread's instructions mean for the others. `before` is the memory before them.
     fn report(&self, thread: usize, before: &[u64], fx: &mut Fx<'_, Self>) {
-        let (machine, program) = (&self.machine, &fx.config().program);
+        let (machine, program) = (&self.machine, &self.program);
         let has_loaded = |other: &usize| *other != thread && machine.threads[*other].register.is_some();
         if let Some(other) = (0..machine.threads.len()).find(has_loaded)
             && program.variables == 1

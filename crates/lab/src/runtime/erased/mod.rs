@@ -21,7 +21,7 @@ mod tracker;
 mod typed_core;
 
 use std::any::Any;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use check::Verdict;
 use check::transcript::Transcript;
@@ -42,7 +42,7 @@ pub use site_probe::open_probe;
 pub(crate) use typed_core::{open, workload};
 
 use crate::clients::ServiceReport;
-use crate::definition::{Selected, SelectionAction};
+use crate::definition::{RunConfig, Selected, SelectionAction};
 use crate::facts::{Effect, Explanation, Facts};
 use crate::info::LabInfo;
 use crate::info::hints::Progress;
@@ -185,6 +185,9 @@ pub trait Core {
     fn progress(&self) -> &Progress;
     /// Returns a step's record, or `None` if this branch has not reached it.
     fn look(&self, step: u64, names: &Names, info: &LabInfo) -> Option<PlainRecord>;
+    /// Returns those of `steps` in which the variant's bug acts, each as it would have been with the bug flags off.
+    /// See [`sim::Timeline::counterfactuals`].
+    fn steps_without_bug(&self, steps: RangeInclusive<u64>, run: RunConfig<'_>, names: &Names) -> Vec<PlainRecord>;
     /// Returns the messages that the latest step has sent, including those that were lost at once.
     fn sent_messages(&self, names: &Names) -> Vec<SentMessage>;
     /// Returns the messages in flight, ordered by id. They get labels only if `names` is given.

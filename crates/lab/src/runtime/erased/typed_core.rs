@@ -1,7 +1,7 @@
 //! The implementation of [`Core`] for a lab's concrete types.
 
 use std::any::Any;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use check::transcript::Transcript;
 use check::{FaultModel, Oracle, Verdict};
@@ -36,7 +36,7 @@ use crate::facts::{Effect, Explanation, Facts, UserMove};
 use crate::info::LabInfo;
 use crate::info::hints::Progress;
 use crate::info::purposes::NodeRole;
-use crate::info::scenario::{FactsOf, LatestStep, MessageNames, NodeFacts, NoteNames, StoredAt};
+use crate::info::scenario::{FactsOf, LatestEvents, LatestStep, MessageNames, NodeFacts, NoteNames, StoredAt};
 use crate::input::error::InputError;
 use crate::input::names::Names;
 use crate::input::sites::{ProgressOf, Sites};
@@ -343,6 +343,14 @@ impl<L: Lab> Core for TypedCore<L> {
         Some(plain)
     }
 
+    fn steps_without_bug(&self, steps: RangeInclusive<u64>, run: RunConfig<'_>, names: &Names) -> Vec<PlainRecord> {
+        let mut plain = Vec::new();
+        for record in self.timeline.counterfactuals(L::setup(run.without_bugs()).config, steps) {
+            plain.push(records::plain::<L>(&record, names, run.info));
+        }
+        plain
+    }
+
     fn sent_messages(&self, names: &Names) -> Vec<SentMessage> {
         let world = self.timeline.world();
         let mut sent = Vec::new();
@@ -528,6 +536,10 @@ impl<L: Lab> Core for TypedCore<L> {
         }
         if question.is::<LatestRequests>() {
             return Some(Box::new(self.timeline.observer().requests.states().to_vec()));
+        }
+        if question.is::<LatestEvents>() {
+            let record = self.timeline.last_record()?;
+            return Some(Box::new(self.timeline.observer().model.events(&record, context)));
         }
         if question.is::<NoteNames>() {
             return Some(Box::new(<L::Protocol as Protocol>::Note::names()));

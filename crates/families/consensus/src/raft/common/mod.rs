@@ -22,6 +22,8 @@ mod sites;
 mod wipe_tests;
 pub mod words;
 
+pub(crate) use setup::GuardBugs;
+
 use std::any::Any;
 
 use lab::prelude::*;

@@ -12,7 +12,7 @@ pub(super) fn setup(run: RunConfig<'_>) -> Setup<RaftLab> {
     let settings: Config = run.config();
     let config = Config {
         // The paper's basic algorithm has no vote guard, but removing servers needs one.
-        vote_guard: is_log_lab && run.variant.id != "no-vote-guard" && !settings.skip_vote_guard,
+        vote_guard: is_log_lab && !run.bugs::<GuardBugs>().no_vote_guard && !settings.skip_vote_guard,
         guards_against_non_members: !is_log_lab || settings.skip_vote_guard,
         starting: super::given::starting_states(run),
         topology: run.sites().topology(),
@@ -145,4 +145,12 @@ const DIRECT_REQUESTS: PlannedOps<Op> = PlannedOps {
 
 fn draw_node(stream: &mut Stream, nodes: u32) -> NodeId {
     NodeId(stream.range(0, u64::from(nodes) - 1) as u32)
+}
+
+/// A bug that needs no code of its own, because it turns off a part of the configuration.
+#[derive(Default, PartialEq, sim::Flags)]
+pub(crate) struct GuardBugs {
+    /// A removed server, which no longer hears from a leader, deposes one leader after another.
+    #[title("no guard against removed servers")]
+    pub no_vote_guard: bool,
 }
