@@ -1,7 +1,7 @@
 //! The few steps that led to a violation, shown under its banner and on the timeline.
 //!
-//! A step's past is the message that caused it and the earlier steps of its node. Steps that the violation cites rank
-//! first, then faults of the machines and links involved, then the milestones of nodes along the way.
+//! A step's past is the message that caused it and the earlier steps of its node. The [decisive step](Session::decisive_step)
+//! of a bug is always among them. Steps that the violation cites rank next, then faults of the machines and links involved, then the milestones of nodes along the way.
 
 use std::cmp::Reverse;
 
@@ -73,7 +73,9 @@ impl Session {
         }
         // Among equals, the latest step is closest to the violation.
         ranked.sort_by_key(|(rank, record)| Reverse((*rank, record.step)));
-        ranked.insert(0, (u8::MAX, last));
+        let decisive_step = self.decisive_step(violation);
+        let first = [Some(last), decisive_step.and_then(|step| self.look(step))];
+        ranked.splice(0..0, first.into_iter().flatten().map(|record| (u8::MAX, record)));
         let mut causes: Vec<PlainRecord> = Vec::new();
         for (_, record) in ranked {
             let record = decision(self, record);
@@ -82,7 +84,7 @@ impl Session {
             }
         }
         causes.sort_by_key(|record| record.step);
-        causes.into_iter().filter_map(|cause| self.sentence(cause.step)).collect()
+        causes.into_iter().filter_map(|cause| self.cause_sentence(cause.step, decisive_step)).collect()
     }
 
     /// Whether a step is a command of this kind. A request that makes a service fail is a fault, too.

@@ -2,7 +2,8 @@
 //!
 //! The cone is everything that happened before (in Lamport's sense) the violating step or a step that it cites. A
 //! missed deadline is no step's fault, so its cone is the past of the nodes that it cites, or of all nodes. The story
-//! also has faults and those nodes' milestones from outside the cone: what a node never heard of can be the point.
+//! also has faults and those nodes' milestones from outside the cone: what a node never heard of can be the point. It
+//! always has a bug's [decisive step](Session::decisive_step).
 
 use std::cmp::Reverse;
 
@@ -37,18 +38,25 @@ pub struct Explanation {
     pub cone: Vec<u64>,
 }
 
-impl Session {
-    /// Explains this branch's first violation, or returns `None` if there is none so far.
-    #[must_use]
-    pub fn explain(&self) -> Option<Explanation> {
-        let violation = self.violation()?;
+/// The latest steps before a violation, and their part in it.
+pub(crate) struct Past {
+    /// Up to [`STEPS_MAX`] steps, after the older ones that the violation cites.
+    records: Vec<PlainRecord>,
+    pub cone: Vec<u64>,
+    cited: Set<u64>,
+    /// The nodes that the violation cites.
+    named: Set<NodeId>,
+}
+
+impl Past {
+    pub fn of(session: &Session, violation: &Violation) -> Self {
         let first = violation.step.saturating_sub(STEPS_MAX) + 1;
         let mut cited = Set::new();
         cited.extend(violation.citations.steps.iter().copied());
         let steps = cited.iter().copied().filter(|&step| step < first).chain(first..=violation.step);
-        let records: Vec<PlainRecord> = steps.filter_map(|step| self.look(step)).collect();
+        let records: Vec<PlainRecord> = steps.filter_map(|step| session.look(step)).collect();
 
-        let nodes = || (0..self.names().len() as u32).map(NodeId);
+        let nodes = || (0..session.names().len() as u32).map(NodeId);
         let mut named = Set::new();
         named.extend(violation.citations.nodes());
         let overdue = violation.property.kind == check::Kind::Eventually;
@@ -59,8 +67,21 @@ impl Session {
         if overdue || records.last().and_then(process).is_none() {
             roots.extend(nodes().filter(|node| named.is_empty() || named.contains(node)));
         }
-        let cone = cone(&records, cited.clone(), roots, self.forgets());
-        let story = story(self, ranked(records, &cone, &cited, &named));
+        let cone = cone(&records, cited.clone(), roots, session.forgets());
+        Self { records, cone, cited, named }
+    }
+}
+
+impl Session {
+    /// Explains this branch's first violation, or returns `None` if there is none so far.
+    #[must_use]
+    pub fn explain(&self) -> Option<Explanation> {
+        let violation = self.violation()?;
+        let Past { records, cone, cited, named } = Past::of(self, &violation);
+        let mut ranked = ranked(records, &cone, &cited, &named);
+        let decisive_step = self.decisive_step(&violation);
+        ranked.splice(0..0, decisive_step.and_then(|step| self.look(step)).map(|record| (CITED, record)));
+        let story = story(self, ranked, decisive_step);
         Some(Explanation { violation, story, cone })
     }
 
@@ -132,7 +153,7 @@ fn ranked(records: Vec<PlainRecord>, cone: &[u64], cited: &Set<u64>, named: &Set
 }
 
 /// Selects the top-ranked steps and returns them in chronological order.
-fn story(session: &Session, ranked: Vec<(u8, PlainRecord)>) -> Vec<Sentence> {
+fn story(session: &Session, ranked: Vec<(u8, PlainRecord)>, decisive_step: Option<u64>) -> Vec<Sentence> {
     let (mut story, mut faults) = (Vec::<PlainRecord>::new(), 0);
     for (rank, record) in ranked {
         if story.len() >= if rank < TURNING_POINT { SENTENCES_ENOUGH } else { SENTENCES_MAX } {
@@ -150,7 +171,7 @@ fn story(session: &Session, ranked: Vec<(u8, PlainRecord)>) -> Vec<Sentence> {
             story.insert(story.partition_point(|earlier_record| earlier_record.step < record.step), record);
         }
     }
-    story.into_iter().filter_map(|record| session.sentence(record.step)).collect()
+    story.into_iter().filter_map(|record| session.cause_sentence(record.step, decisive_step)).collect()
 }
 
 /// Whether two steps report the same: one node makes the same notes or, without notes, handles the same kind of event.

@@ -5,6 +5,7 @@
 
 mod alias;
 pub mod answer;
+mod bug;
 pub mod catalog;
 pub mod causes;
 pub mod comparison;
@@ -31,6 +32,7 @@ pub mod space_time;
 pub mod story_log;
 mod system;
 
+pub use bug::BugStep;
 pub use catalog::{Catalog, Code, Family, LabListing, Lazy, LoadError, Loading, TourEntry, TourText};
 pub use contrast::Contrast;
 pub use diagram_sheet::{SequenceCode, SpaceTimeCode};

@@ -4,6 +4,7 @@ extern crate netsplit_catalog as catalog;
 
 mod animation;
 mod annotated_explainers;
+mod bug_steps;
 mod by_hand;
 mod cases;
 mod challenges;

@@ -1,5 +1,7 @@
 //! The state of a story at the end of each line, so that a message can say where something happened.
 
+use std::ops::RangeInclusive;
+
 use lab::info::scenario::States;
 use view::narration::Weight;
 
@@ -25,23 +27,33 @@ struct LineEnd {
 }
 
 #[derive(Clone, Debug, Default)]
-pub struct LineLog(Vec<LineEnd>);
+pub struct LineLog {
+    /// The last simulation step before the first line.
+    pub start_step: u64,
+    ends: Vec<LineEnd>,
+}
 
 impl LineLog {
     /// The latest line at whose end a node was in a state.
     pub fn last_line_in(&self, state: Word, node: MemberId) -> Option<u32> {
         let has_state = |states: &States| states.iter().any(|tag| is_listed(state.meaning, tag));
-        self.0.iter().rfind(|end| end.states.get(node).is_some_and(has_state)).map(|end| end.number)
+        self.ends.iter().rfind(|end| end.states.get(node).is_some_and(has_state)).map(|end| end.number)
     }
 
     /// The line during which the note at `index` was emitted.
     pub fn line_of_note(&self, index: usize) -> Option<u32> {
-        self.0.iter().find(|end| index < end.notes).map(|end| end.number)
+        self.ends.iter().find(|end| index < end.notes).map(|end| end.number)
+    }
+
+    /// Each line's number, with the simulation steps that ran during it.
+    pub fn steps_by_line(&self) -> impl Iterator<Item = (u32, RangeInclusive<u64>)> {
+        let starts = std::iter::once(self.start_step).chain(self.ends.iter().map(|end| end.step));
+        starts.zip(&self.ends).map(|(before, end)| (end.number, before + 1..=end.step))
     }
 
     /// The line during which a simulation step ran.
     pub fn line_of_step(&self, step: u64) -> Option<u32> {
-        self.0.iter().find(|end| step <= end.step).map(|end| end.number)
+        self.ends.iter().find(|end| step <= end.step).map(|end| end.number)
     }
 }
 
@@ -50,7 +62,12 @@ impl Playhead {
         let states_of = |node| self.present().facts(node).map(|facts| facts.states).unwrap_or_default();
         let has_states = !self.info().scenario.states.is_empty();
         let states = if has_states { (0..self.cast.members.len()).map(states_of).collect() } else { Vec::new() };
-        self.lines.0.push(LineEnd { number, notes: self.history.notes.len(), step: self.session.step_count(), states });
+        self.lines.ends.push(LineEnd {
+            number,
+            notes: self.history.notes.len(),
+            step: self.session.step_count(),
+            states,
+        });
     }
 
     /// The lab's narration from `note_index` on: its milestones, or its other events if there are none. A long one is

@@ -3,6 +3,7 @@
 mod annotations;
 mod answers;
 mod binding;
+mod bug;
 mod caption;
 mod deadline;
 mod dictionary;
@@ -85,6 +86,8 @@ pub fn play(story: &Story, derailed_at: Option<u32>) -> Result<Played, Problem> 
     }
     player.add_set_up_steps(u32::MAX);
     player.check_claimed_failures();
+    let playhead = &player.performer.playhead;
+    bug::tell(&playhead.session, &playhead.lines, &mut player.outcomes);
     let parts = player.picture_check.parts();
     if player.derailed_at.is_none() {
         player.check_doomed_messages();
@@ -180,6 +183,7 @@ impl<'a> Player<'a> {
             player.skip_start_up()?;
         }
         player.performer.playhead.set_deadlines(story);
+        player.performer.playhead.lines.start_step = player.performer.playhead.session.step_count();
         if story.lines.iter().all(|line| line.action().is_none()) {
             player.add_set_up_steps(story.lines.first().map_or(u32::MAX, |line| line.number));
             let is_step =

@@ -128,6 +128,27 @@ impl Session {
         (0..self.names.len() as u32).map(|index| self.renames.text(self.sentence_names.of(NodeId(index)))).collect()
     }
 
+    /// The lab's own narration of a step, before an author's wording.
+    pub(crate) fn narration(&self, step: u64) -> Option<lab::narration::Narration> {
+        Some(self.core.look(step, &self.sentence_names, self.run.entry.info)?.narration)
+    }
+
+    /// Returns those of `steps` in which the variant's bug acts, each as it would have been without the bug.
+    pub(crate) fn steps_without_bug(
+        &self,
+        steps: std::ops::RangeInclusive<u64>,
+    ) -> Vec<lab::narration::record::PlainRecord> {
+        if !self.has_bug() || steps.is_empty() {
+            return Vec::new();
+        }
+        self.core.steps_without_bug(steps, self.run.config(), &self.sentence_names)
+    }
+
+    /// Applies the author's wording to a text of the lab.
+    pub(crate) fn reworded(&self, text: &str) -> String {
+        self.renames.text(text)
+    }
+
     /// Narrates a step, or returns `None` if this branch has not reached it.
     #[must_use]
     pub fn sentence(&self, step: u64) -> Option<Sentence> {

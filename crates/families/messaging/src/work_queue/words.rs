@@ -7,6 +7,12 @@ use algorithms::queue::Fate;
 
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(*note, names)).unwrap_or_else(|| match &record.event {
+        // Only an ack can leave a consumer that receives a job.
+        Event::Deliver { msg: Msg::Deliver(delivery) | Msg::Claimed { delivery: Some(delivery), .. }, .. }
+            if record.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Sent { .. } | Outcome::Lost { .. })) =>
+        {
+            routine(format!("receives job {} and acks it before the work", delivery.receipt.id))
+        }
         Event::Deliver { id, msg } => narrate_message(msg, names.of(id.from)),
         Event::Timer { timer: Timer::Retry, .. } => event("publishes again").because("it has no news from the queue"),
         Event::Timer { timer: Timer::Publish, .. } => routine("stops publishing"),

@@ -12,7 +12,8 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         Event::Deliver { id, msg } => narrate_message(msg, names.of(id.from)),
         Event::Timer { timer: Timer::Heartbeat, .. } => routine("sends a heartbeat").counted(HEARTBEATS),
         Event::Timer { timer, .. } => routine(match timer {
-            Timer::Synced | Timer::SeedSaved => "has its writes on disk",
+            Timer::Synced => "has its writes on disk",
+            Timer::SeedSaved => "splits the stored file, and places its chunks",
             Timer::Sent => "finishes sending a copy",
             Timer::Received => "writes a copy to disk",
             Timer::Timeout => "stops waiting for an answer",

@@ -19,7 +19,7 @@ pub(super) fn narrate(record: &Record<Store>, names: &Names) -> Narration {
         match record.event {
             Event::Boot(_) => routine("starts with an empty tree"),
             _ if writes => routine("writes to disk and waits for the sync"),
-            Event::Timer { timer: Timer::Load, .. } => routine("takes no request from the background client"),
+            Event::Timer { timer: Timer::Load, .. } => routine("writes nothing to disk for the background client"),
             Event::Timer { .. } => routine("has shortened the write-ahead log"),
             _ if record.reply() == Some(&super::Reply::Busy) => {
                 event("rejects a request").because("too many are waiting")

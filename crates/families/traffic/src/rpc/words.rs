@@ -25,6 +25,14 @@ fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
             routine(format!("receives {a} + {b} from {}", names.of(id.from)))
         }
         Event::Deliver { id, msg } => serving::narrate_delivery(names.of(id.from), msg),
+        Event::Timer { timer: Timer::Request, .. }
+            if record
+                .outcomes
+                .iter()
+                .any(|outcome| matches!(outcome, sim::Outcome::Sent { .. } | sim::Outcome::Lost { .. })) =>
+        {
+            routine("makes its next call")
+        }
         Event::Timer { timer: Timer::Request, .. } => routine("is due for its next call"),
         Event::Timer { timer: Timer::TimeOut, .. } => routine("times out and retries"),
         Event::Timer { timer: Timer::Consume, .. } => routine("consumes an item"),

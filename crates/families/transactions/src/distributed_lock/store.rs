@@ -12,6 +12,8 @@ const FAILOVER_US: u64 = 1_000_000;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Lock {
     pub owner: Option<Owner>,
+    /// The client whose lease the latest release has ended. It serves only the narration.
+    pub released: Option<NodeId>,
     pub token: u64,
     /// Counts changes, so that the replica can ignore old copies.
     pub version: u64,
@@ -74,6 +76,7 @@ impl Store {
         if self.is_expired(now_us, fx.config())
             && let Some(owner) = self.lock.owner.take()
         {
+            self.lock.released = None;
             fx.note(Note::Expired(owner));
             self.save(fx);
         }
@@ -153,7 +156,7 @@ impl Store {
                 Some(self.answer(owner, round, now_us, fx))
             }
             Msg::Release(owner) if self.lock.owner == Some(owner) || bug!(fx, delete_without_owner_check) => {
-                self.lock.owner = None;
+                self.lock.released = self.lock.owner.take().map(|owner| owner.client);
                 self.save(fx);
                 None
             }

@@ -3,12 +3,24 @@
 use lab::prelude::*;
 use view::lens::annotation::Dot;
 
-use super::{Answer, Msg, Node, Note, Timer};
+use super::{Answer, Cell, Msg, Node, Note, Timer};
 
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-    from_notes(record, |note| narrate_note(note, names))
+    foreign_release(record, names)
+        .or_else(|| from_notes(record, |note| narrate_note(note, names)))
         .unwrap_or_else(|| narrate_event(record, names))
         .counted(MESSAGES)
+}
+
+/// Narrates a release that has ended the lease of another client.
+fn foreign_release(record: &Record<Node>, names: &Names) -> Option<Narration> {
+    let Event::Deliver { msg: Msg::Release(sender), .. } = record.event else { return None };
+    let holder = record.outcomes.iter().rev().find_map(|outcome| match outcome {
+        Outcome::Wrote { write: sim::Write::Save(Cell::Lock(lock)), .. } => Some(lock.released),
+        _ => None,
+    });
+    let holder = holder.flatten().filter(|&holder| holder != sender.client)?;
+    Some(routine(format!("release deletes {}'s lock", names.of(holder))).by(names.of(sender.client)).possessive())
 }
 
 fn narrate_note(note: &Note, names: &Names) -> Narration {
