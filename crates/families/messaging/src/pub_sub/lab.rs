@@ -28,7 +28,7 @@ pub(super) const SHOW_OFFSETS: ParamInfo = live(display_option("offsets", "Show 
 
 pub(super) static INFO: LabInfo = LabInfo {
     id: "pub-sub",
-    revision: 3,
+    revision: 4,
     title: "Publish and subscribe",
     listing: ListingInfo {
         family: "Messaging and events",

@@ -103,7 +103,7 @@ impl Leader {
 
     /// Answers every waiting request that can be answered now.
     pub fn serve(&mut self, logs: &Logs, leadership: &Leadership, fx: &mut Fx<'_, Node>) {
-        if self.accepts_writes(leadership, fx.config()) {
+        if leadership.in_sync.len() as u32 >= fx.config().in_sync_for_reads() {
             self.advance_high_watermarks(leadership);
         }
         self.acknowledge(fx);

@@ -9,6 +9,7 @@
 //!
 //! With `acks=all`, a leader with fewer than `min-in-sync` replicas in sync refuses a batch, and its messages count as `rejected`.
 //! A rejected message can still be delivered, if it was appended before the replicas fell behind, or by a retry that was on its way.
+//! With fewer acks such a leader takes the batch, but holds its high watermark, so consumers get nothing new until enough are in sync.
 //!
 //! Sources: Kreps, Narkhede and Rao, "Kafka: a Distributed Messaging System for Log Processing", 2011.
 //!
@@ -161,9 +162,14 @@ impl Config {
         self.replicas > 1
     }
 
-    /// Returns the in-sync replicas that a write needs. Kafka's `min.insync.replicas` applies only to `acks=all`.
+    /// Returns the in-sync replicas without which no new message reaches a consumer, whatever `acks` is.
+    fn in_sync_for_reads(&self) -> u32 {
+        self.min_in_sync.min(self.replicas)
+    }
+
+    /// Returns the in-sync replicas that a write needs. Only a write with `acks=all` is refused for lack of them.
     fn required_in_sync(&self) -> u32 {
-        if self.acks == Acks::All { self.min_in_sync.min(self.replicas) } else { 1 }
+        if self.acks == Acks::All { self.in_sync_for_reads() } else { 1 }
     }
 
     fn brokers(&self) -> impl Iterator<Item = NodeId> + use<> {

@@ -7,7 +7,7 @@ use sim::{NodeId, Record, World};
 use super::{EVERY_GROUP_GETS_ALL, Subscriber};
 use crate::pub_sub::consumer::State;
 use crate::pub_sub::messages::{Leadership, Logs};
-use crate::pub_sub::{Acks, FETCH_MAX, Node};
+use crate::pub_sub::{FETCH_MAX, Node};
 
 #[derive(Clone, Debug, Default)]
 pub struct Liveness {
@@ -117,7 +117,7 @@ fn obstacle(subscriber: usize, bounds: &Bounds, backlogs: &Backlogs, world: &Wor
         if !brokers.iter().any(|node| leadership.in_sync.contains(node)) {
             return Some("no in-sync replica is available");
         }
-        if config.acks == Acks::All && (brokers.len() as u32) < config.min_in_sync.min(config.replicas) {
+        if (brokers.len() as u32) < config.in_sync_for_reads() {
             return Some("fewer brokers are available than must be in sync");
         }
         nodes.extend(brokers);

@@ -137,6 +137,9 @@ fn replication(model: &PubSubScene, world: &World<Node>) -> Option<Finding> {
         count if count < config.required_in_sync() => {
             ("writes-refused", "The leader refuses writes.", "Too few replicas are in sync to keep them safe.")
         }
+        count if count < config.in_sync_for_reads() => {
+            ("reads-held", "Consumers get no new orders.", "The leader takes them, but too few replicas are in sync.")
+        }
         1 => ("single-copy", "Only the leader is in sync.", "New orders are acknowledged with a single copy."),
         _ => return None,
     };

@@ -83,6 +83,20 @@ fn a_leader_with_too_few_replicas_in_sync_refuses_until_one_is_back() {
 }
 
 #[test]
+fn consumers_get_nothing_new_while_too_few_replicas_are_in_sync_whatever_the_acks() {
+    for acks in ["0", "1"] {
+        let scenario = quiet(&format!("replicas=3 min-in-sync=2 acks={acks}"))
+            .commands(["n2", "n3"].map(|node| cmd::crash(node).at_ms(500)))
+            .at_ms(5_000, publish("finn", 3))
+            .at_ms(30_000, cmd::restart("n2"));
+        let mut run = scenario.run_until_ms(29_000);
+        assert_eq!(run.assert_no_violation().metrics(["rejected", "delivered"]), [0, 0], "acks={acks}");
+        assert_eq!(callout_id(&scenario.session_at_ms(9_000)), "reads-held");
+        assert_eq!(run.run_until_ms(40_000).assert_no_violation().metric("delivered"), 3, "acks={acks}");
+    }
+}
+
+#[test]
 fn a_batch_that_was_appended_before_the_replicas_fell_behind_is_rejected_but_delivered_later() {
     let scenario = quiet("replicas=3 min-in-sync=2")
         .commands(["n2", "n3"].map(|node| cmd::crash(node).at_ms(500)))
