@@ -12,9 +12,11 @@ use super::{Lookup, Msg, Note, Purpose, Serial, Timer};
 const LOOKUPS_MAX: usize = 128;
 
 impl Node {
-    pub fn start_lookup(&mut self, key: Id, request: Option<RequestId>, fx: &mut Fx<'_, Self>) {
+    pub fn start_lookup(&mut self, given_key: Id, request: Option<RequestId>, fx: &mut Fx<'_, Self>) {
         let serial = self.next_serial();
-        let lookup = Lookup { key, purpose: Purpose::Client { serial, request }, path: vec![self.id] };
+        let key = given_key % fx.config().space.size;
+        let given_key = (given_key != key).then_some(given_key);
+        let lookup = Lookup { key, given_key, purpose: Purpose::Client { serial, request }, path: vec![self.id] };
         fx.note(Note::LookupStarted(lookup.clone()));
         self.lookups.insert(serial, lookup.clone());
         if self.lookups.len() > LOOKUPS_MAX {
@@ -100,7 +102,11 @@ impl Node {
         let index = self.next_finger;
         self.next_finger = (index + 1) % fx.config().bits;
         let key = fx.config().space.finger_start(self.id, index);
-        self.find_successor(Lookup { key, purpose: Purpose::Finger(index), path: vec![self.id] }, Vec::new(), fx);
+        self.find_successor(
+            Lookup { key, given_key: None, purpose: Purpose::Finger(index), path: vec![self.id] },
+            Vec::new(),
+            fx,
+        );
     }
 
     pub fn forget_finger(&mut self, silent: Id) {

@@ -13,7 +13,7 @@ impl Node {
     pub fn ask_to_join(&mut self, fx: &mut Fx<'_, Self>) {
         let Some(contact) = fx.peers().nth((self.join_attempts % (fx.nodes() - 1)) as usize) else { return };
         self.join_attempts += 1;
-        let lookup = Lookup { key: self.id, purpose: Purpose::Join, path: vec![self.id] };
+        let lookup = Lookup { key: self.id, given_key: None, purpose: Purpose::Join, path: vec![self.id] };
         let query = self.next_serial();
         self.send_to(contact, Msg::FindSuccessor { query, lookup }, fx);
     }

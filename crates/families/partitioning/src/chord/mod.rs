@@ -87,6 +87,8 @@ type Serial = u64;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Lookup {
     key: Id,
+    /// The key that the user has asked for, if it is too large for the ring. `key` is then its remainder.
+    given_key: Option<Id>,
     purpose: Purpose,
     /// The nodes that it has visited. The first one gets the answer.
     path: Vec<Id>,

@@ -133,7 +133,7 @@ impl Protocol for Node {
     fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Self>) {
         let space = &fx.config().space;
         match op {
-            Op::Lookup(key) if self.is_member() => self.start_lookup(key % space.size, Some(id), fx),
+            Op::Lookup(key) if self.is_member() => self.start_lookup(key, Some(id), fx),
             Op::Rejoin(chosen) if space.id(fx.me()).is_some() => self.rejoin(chosen % space.size, id, fx),
             Op::Lookup(_) | Op::Rejoin(_) => fx.reply(id, None),
         }

@@ -62,8 +62,10 @@ fn a_farther_predecessor_replaces_only_a_silent_one() {
 fn a_restarted_node_is_silent_until_its_predecessor_has_dropped_it() {
     let mut n32 = node(32);
     n32.reboot(Unsynced::Lost);
-    let found =
-        |successors| Msg::Found { lookup: Lookup { key: 32, purpose: Purpose::Join, path: vec![32, 21] }, successors };
+    let found = |successors| Msg::Found {
+        lookup: Lookup { key: 32, given_key: None, purpose: Purpose::Join, path: vec![32, 21] },
+        successors,
+    };
     receive(&mut n32, 21, found(vec![32, 38, 42]));
     assert!(receive(&mut n32, 21, Msg::GetNeighbors { query: 1 }).sent().is_empty());
     receive(&mut n32, 21, found(vec![38, 42, 48]));

@@ -5,7 +5,7 @@ use lab::prelude::*;
 use super::ring_state::RingState;
 use super::scene::{ChordScene, Context};
 use super::words::node_name;
-use super::words::{hops, key_range, list};
+use super::words::{hops, key_of, key_range, list, with_position};
 use crate::chord::{Id, Lookup, Node, Op};
 use crate::words::reachability::describe;
 
@@ -147,9 +147,9 @@ fn request_finding(request: &Request, ring: &RingState<'_>, names: &Names) -> Op
             (Rank::Role, 1, Explanation::new("The lookup is on its way.", text))
         }
         (RequestState::TimedOut, Op::Lookup(key)) => {
-            let key = key % ring.world().config().space.size;
+            let key = with_position(key, key % ring.world().config().space.size);
             let text = "A node on its route stopped, or a message was lost or late.";
-            let explanation = Explanation::new(format!("The lookup of key {key} timed out."), text);
+            let explanation = Explanation::new(format!("The lookup timed out for key {key}."), text);
             (Rank::Service, 2, explanation.offer("Try again", vec![cmd::request(node, op)]))
         }
         (RequestState::Answered { lookup, owner, rightful }, _) if *rightful == Some(*owner) => {
@@ -177,8 +177,10 @@ fn right_answer(lookup: &Lookup, owner: Id, ring: &RingState<'_>, names: &Names)
         .stopped_between(key, owner)
         .map(|gone| format!("{} is gone, so its successor has its keys. ", node_name(gone, names)));
 
-    let explanation =
-        Explanation::new(format!("{} {verb} key {key}.", node_name(owner, names)), heir.unwrap_or_default() + &route);
+    let explanation = Explanation::new(
+        format!("{} {verb} key {}.", node_name(owner, names), key_of(lookup)),
+        heir.unwrap_or_default() + &route,
+    );
     ring.about(explanation, owner)
 }
 
@@ -200,8 +202,10 @@ fn wrong_answer(lookup: &Lookup, owner: Id, rightful: Option<Id>, ring: &RingSta
     } else {
         format!("{rightful} comes first, but {} did not have it as its successor.", node_name(last, names))
     };
-    let explanation =
-        Explanation::new(format!("The lookup wrongly named {} for key {}.", node_name(owner, names), lookup.key), text);
+    let explanation = Explanation::new(
+        format!("The lookup wrongly named {} for key {}.", node_name(owner, names), key_of(lookup)),
+        text,
+    );
     ring.about(explanation, owner)
 }
 

@@ -258,7 +258,7 @@ impl Lab for ChordLab {
 /// The first member at or after a key, among those that are up. A paused member keeps its keys.
 fn owner_of(key: u64, world: &World<Node>) -> Option<NodeId> {
     let space = &world.config().space;
-    let key = u32::try_from(key).ok().filter(|&key| key < space.size)?;
+    let key = (key % u64::from(space.size)) as u32;
     let members =
         world.node_ids().filter_map(|machine| Some((machine, world.node(machine).filter(|it| it.is_member())?)));
     members.min_by_key(|(_, node)| space.distance(key, node.id)).map(|(machine, _)| machine)

@@ -5,8 +5,8 @@ use lab::prelude::*;
 use super::answers::{blocked_stabilization, joining, shared_identifier};
 use super::ring_state::RingState;
 use super::scene::{ChordScene, Context};
-use super::words::key_range;
 use super::words::node_name;
+use super::words::{key_range, with_position};
 use crate::chord::Op;
 use crate::words::reachability::describe;
 
@@ -15,11 +15,15 @@ impl ChordScene {
         let size = world.config().space.size;
         let former = self.arrival.filter(|arrival| arrival.machine == machine).and_then(|arrival| arrival.former);
         match (op, former) {
-            (Op::Lookup(key), _) => format!("You asked {} for key {}.", names.of(machine), key % size),
-            (Op::Rejoin(id), Some(former)) if world.node(machine).is_some_and(|node| node.id == id % size) => {
-                format!("You moved {} to {}.", node_name(former, names), id % size)
+            (Op::Lookup(key), _) => {
+                format!("You asked {} for key {}.", names.of(machine), with_position(key, key % size))
             }
-            (Op::Rejoin(id), _) => format!("You asked {} to move to {}.", names.of(machine), id % size),
+            (Op::Rejoin(id), Some(former)) if world.node(machine).is_some_and(|node| node.id == id % size) => {
+                format!("You moved {} to {}.", node_name(former, names), with_position(id, id % size))
+            }
+            (Op::Rejoin(id), _) => {
+                format!("You asked {} to move to {}.", names.of(machine), with_position(id, id % size))
+            }
         }
     }
 }

@@ -5,7 +5,7 @@ use lab::prelude::*;
 
 use super::answers::{Arrival, Departure, Request, RequestState, cut_off_machines, no_ring};
 use super::ring_state::RingState;
-use super::words::node_name;
+use super::words::{key_of, node_name};
 use super::{ChordLab, INFO, reasons, words};
 use crate::chord::identifiers::successor_in;
 use crate::chord::{Id, IdSpace, Lookup, Msg, Node, Note, Op, Purpose};
@@ -189,13 +189,13 @@ impl ChordScene {
             Note::Found { lookup, owner } if oracle.is_right(lookup.key, *owner) => (
                 *owner,
                 "owner-found",
-                format!("{} owns key {}.", node_name(owner, names), lookup.key),
+                format!("{} owns key {}.", node_name(owner, names), key_of(lookup)),
                 format!("{}, the last one before the key, named its successor.", node_name(lookup.path.last()?, names)),
             ),
             Note::Found { lookup, owner } => (
                 *owner,
                 "wrong-owner",
-                format!("{} got a wrong answer for key {}.", node_name(id, names), lookup.key),
+                format!("{} got a wrong answer for key {}.", node_name(id, names), key_of(lookup)),
                 match oracle.skipped(lookup.key, *owner) {
                     Some(closer) => format!(
                         "It was told {}, but {} comes first.",
@@ -208,7 +208,7 @@ impl ChordScene {
             Note::LookupFailed(lookup) => (
                 id,
                 "lookup-failed",
-                format!("The lookup of key {} failed.", lookup.key),
+                format!("The lookup failed for key {}.", key_of(lookup)),
                 "No answer came in time.".to_owned(),
             ),
             _ if oracle.rings.len() > 1 => return None,

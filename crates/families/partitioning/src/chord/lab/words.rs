@@ -23,6 +23,16 @@ pub(super) fn hops(lookup: &Lookup) -> String {
     }
 }
 
+/// A number that the user has given, with its position if that differs: "100, which is 36 on this ring". It must end its clause.
+pub(super) fn with_position(given: Id, position: Id) -> String {
+    if given == position { given.to_string() } else { format!("{given}, which is {position} on this ring") }
+}
+
+/// The key of a lookup, [with its position](with_position).
+pub(super) fn key_of(lookup: &Lookup) -> String {
+    with_position(lookup.given_key.unwrap_or(lookup.key), lookup.key)
+}
+
 /// The keys after `from`, up to and including `to`: "keys 39–42".
 pub(super) fn key_range(from: Id, to: Id, size: u32) -> String {
     match (from + 1) % size {
@@ -48,14 +58,14 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
 
 fn narrate_note(note: &Note, trigger: &Event<Node>, names: &Names) -> Narration {
     match note {
-        Note::LookupStarted(lookup) => routine(format!("looks up key {}", lookup.key)).counted(LOOKUPS),
-        Note::Forwarded { lookup, to } => event(format!("asks {} for key {}", node_name(to, names), lookup.key)),
+        Note::LookupStarted(lookup) => routine(format!("looks up key {}", key_of(lookup))).counted(LOOKUPS),
+        Note::Forwarded { lookup, to } => event(format!("asks {} for key {}", node_name(to, names), key_of(lookup))),
         Note::Found { lookup, owner } => {
             let action =
-                format!("is told after {} that {} owns key {}", hops(lookup), node_name(owner, names), lookup.key);
+                format!("is told after {} that {} owns key {}", hops(lookup), node_name(owner, names), key_of(lookup));
             if lookup.is_requested() { milestone(action) } else { routine(action).counted(LOOKUPS) }
         }
-        Note::LookupFailed(lookup) => event(format!("gives up on key {}", lookup.key)).because(match trigger {
+        Note::LookupFailed(lookup) => event(format!("gives up on key {}", key_of(lookup))).because(match trigger {
             Event::Timer { timer: Timer::LookupTimeout(_), .. } => "no answer came in time",
             Event::Command(Command::Request { op: Op::Rejoin(_), .. }) => "it leaves its place on the ring",
             _ => "too many lookups are unanswered",
@@ -79,8 +89,8 @@ fn narrate_note(note: &Note, trigger: &Event<Node>, names: &Names) -> Narration 
 
 fn narrate_message(msg: &Msg) -> Narration {
     match msg {
-        Msg::FindSuccessor { lookup, .. } => routine(format!("is asked for key {}", lookup.key)).counted(LOOKUPS),
-        Msg::Found { lookup, .. } => routine(format!("gets an answer for key {}", lookup.key)).counted(LOOKUPS),
+        Msg::FindSuccessor { lookup, .. } => routine(format!("is asked for key {}", key_of(lookup))).counted(LOOKUPS),
+        Msg::Found { lookup, .. } => routine(format!("gets an answer for key {}", key_of(lookup))).counted(LOOKUPS),
         Msg::GetNeighbors { .. } => routine("is asked for its neighbors").counted(MAINTENANCE),
         Msg::Neighbors { .. } => routine("gets a successor list").counted(MAINTENANCE),
         Msg::Notify => routine("hears from a node before it").counted(MAINTENANCE),
