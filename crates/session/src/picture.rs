@@ -5,7 +5,7 @@ use render::output::svg::{self, Canvas, Caption};
 use render::output::thumbnail;
 use render::{Arranger, Viewport};
 use view::lens::ring;
-use view::pane::Block;
+use view::pane::{Block, Id, Item};
 use view::scene::{BoardPart, Content};
 use view::{Pane, PaneInfo, Picture, Stage, Theme};
 
@@ -167,8 +167,35 @@ pub fn pane(session: &Session, info: &PaneInfo, pane: &Pane, theme: Theme, size:
             editor.node = session.with_names(&editor.node);
             *block = Block::Facts(editor.facts());
         }
+        remove_hidden_nodes(block, session);
     }
     render::output::pane::picture(&pane, size.map_or(PANE_WIDTH, |(width, _)| width), theme, &title)
+}
+
+/// Removes the rows, the lanes and the entries of a graph's boxes that stand for a node which the author has hidden.
+fn remove_hidden_nodes(block: &mut Block, session: &Session) {
+    let is_shown =
+        |item: &Item| !matches!(&item.id, Some(Id::Node(id)) if session.reveal().choice_for(id) == Some(false));
+    match block {
+        Block::Table(table) => table.rows.retain(|row| is_shown(&row.head)),
+        Block::Lanes(lanes) => {
+            let kept: Vec<usize> = (0..lanes.lanes.len()).filter(|&index| is_shown(&lanes.lanes[index].head)).collect();
+            lanes.lanes.retain(|lane| is_shown(&lane.head));
+            lanes.arrows.retain_mut(|arrow| {
+                let (Ok(from), Ok(to)) = (kept.binary_search(&arrow.from.0), kept.binary_search(&arrow.to.0)) else {
+                    return false;
+                };
+                (arrow.from.0, arrow.to.0) = (from, to);
+                true
+            });
+        }
+        Block::Graph(graph) => {
+            for held in graph.nodes.iter_mut().filter_map(|node| node.holds.as_mut()) {
+                held.retain(is_shown);
+            }
+        }
+        _ => {}
+    }
 }
 
 /// Returns the title of a picture of the run at `time_us`.

@@ -92,6 +92,8 @@ pub struct History {
     pub event_names: Vec<(String, u64)>,
     /// The data that each node had when it last crashed.
     pub data_at_crash: BTreeMap<MemberId, Vec<Datum>>,
+    /// The nodes that a line has crashed while they led.
+    pub crashed_leaders: Vec<MemberId>,
     /// For each of the story's watched facts, the time at which it first held, in µs.
     pub first_held_us: Vec<Option<u64>>,
     /// The claims after `before` in the lines that have yet to play, in their order.

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use lab::clients::WaitingWork;
 use lab::commands::{MessageAct, NamedCommand, NamedOp};
 use lab::info::LabInfo;
+use lab::info::scenario::LatestEvents;
 use serde_json::Value;
 use session::run::Run;
 use session::{Session, WaitingMessage};
@@ -416,6 +417,21 @@ impl Playhead {
         Ok(RequestEffects { end_us: end_us + self.second_us() / 2, reached, deliveries })
     }
 
+    /// Looks ahead to the next of these notes, and returns a time shortly after it, in µs. Without one, that is the present.
+    pub fn end_of_next_note(&mut self, names: &str) -> Result<u64, Problem> {
+        let (mut end_us, pause_us) = (self.now_us(), self.second_us() / 2);
+        if !names.is_empty() {
+            self.look_ahead(|session| {
+                let has_note = session.notes(session.step_count()).iter().any(|it| is_listed(names, it.note));
+                if has_note {
+                    end_us = session.time_us() + pause_us;
+                }
+                !has_note
+            })?;
+        }
+        Ok(end_us)
+    }
+
     /// Visits each step within the lab's patience while `visit` returns true, then goes back.
     fn look_ahead(&mut self, mut visit: impl FnMut(&Session) -> bool) -> Result<(), Problem> {
         let (start_us, limit_us) = (self.now_us(), self.now_us() + self.patience_us());
@@ -458,6 +474,11 @@ impl Playhead {
                 let (node, origin) =
                     receiver.map_or((node, self.client_behind(&event)), |receiver| (receiver, Some(node)));
                 self.history.notes.push(Note { step, name: note.note, node, origin });
+            }
+            if step == self.session.step_count() && !self.info().scenario.events.is_empty() {
+                for name in self.session.ask(&LatestEvents).unwrap_or_default() {
+                    self.history.notes.push(Note { step, name, node, origin: self.client_behind(&event) });
+                }
             }
 
             self.mark_doomed(node, &event);

@@ -170,10 +170,20 @@ fn with_timing(scope: &Scope, step: &Step<'_>, action: Action) -> Result<Action,
     Ok(match &step.timing {
         None => action,
         Some(Timing::For(length_us)) => timed(scope, action, *length_us)?,
-        Some(Timing::Before(syntax)) => Action::Before(Box::new(action), claim::claim(scope, syntax)?),
+        Some(Timing::Before(syntax)) => Action::Before(Box::new(action), deadline(scope, claim::claim(scope, syntax)?)),
         Some(Timing::AfterTime(delay_us)) => Action::Sequence(vec![Action::Wait(*delay_us), action]),
         Some(Timing::After(syntax)) => Action::Sequence(vec![Action::WaitFor(claim::claim(scope, syntax)?), action]),
     })
+}
+
+/// The claim that a `before` waits for. A worker that crashes `before ack` has not sent the ack, which it is too late to stop in flight.
+fn deadline(scope: &Scope, mut claim: Claim) -> Claim {
+    if let Claim::Event(event, _) | Claim::Node(NodeClaim { test: NodeTest::Event(event, _), .. }) = &mut claim
+        && let Some((_, earlier)) = scope.info.scenario.sent_at.iter().find(|(name, _)| *name == event.meaning)
+    {
+        event.meaning = earlier;
+    }
+    claim
 }
 
 /// Gives a fault a length.

@@ -441,5 +441,10 @@ pub fn example(op: &'static OpInfo, cast: &Cast) -> String {
     };
     let subject = Request::new(op, Phrase::new("", ""), None).default_node(cast).ok();
     let subject = subject.map(|node| cast.unique_name(node).to_owned());
-    subject.into_iter().chain([op.id.to_owned()]).chain(op.args.iter().map(argument)).collect::<Vec<_>>().join(" ")
+    let line =
+        subject.into_iter().chain([op.id.to_owned()]).chain(op.args.iter().map(argument)).collect::<Vec<_>>().join(" ");
+    // If the operation has a precondition, one of the lab's own lines brings that about first.
+    let ending = format!(", then {line}");
+    let mut own_lines = cast.info.scenario.lines.iter().map(|(_, meaning)| *meaning);
+    own_lines.find(|meaning| meaning.ends_with(&ending)).map_or(line, str::to_owned)
 }

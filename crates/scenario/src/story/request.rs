@@ -170,7 +170,11 @@ impl Request {
 
     /// The node that gets it if the line names none: a client, or else the leader, or else any that runs.
     pub fn default_node(&self, cast: &Cast) -> Result<MemberId, Problem> {
-        let rank = |&node: &MemberId| (!cast[node].is_running(), !cast[node].is_client, Some(node) != cast.leader());
+        // A fault is meant for one of the named servers, and not for a gateway in front of them.
+        let is_spared = |node: MemberId| self.op.fault == OpFault::Always && !cast[node].takes_name;
+        let rank = |&node: &MemberId| {
+            (!cast[node].is_running(), !cast[node].is_client, Some(node) != cast.leader(), is_spared(node))
+        };
         let node = cast.present().filter(|&node| self.is_eligible_node(node, cast)).min_by_key(rank);
         node.ok_or_else(|| Problem::new(format!("no node of this run takes `{}`", self.op.id)))
     }

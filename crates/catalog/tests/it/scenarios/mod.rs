@@ -17,6 +17,7 @@ mod generated;
 mod hash_names;
 mod identifiers;
 mod kinds;
+mod lab_claims;
 mod lines;
 mod lists;
 mod mermaid;

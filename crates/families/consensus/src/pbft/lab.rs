@@ -140,6 +140,7 @@ static INFO: LabInfo = LabInfo {
             Phrase::new("lie to peers|lie|equivocate|betray", "lie-to-peers").sets(PAYMENTS),
             Phrase::new("stay silent|go silent", "stay-silent").sets(PAYMENTS),
         ],
+        lines: &[("fake a reply", "c1 pay, then n1 fake-reply 1")],
         events: &[("caught|exposed", "exposed"), ("new view|enters a new view", "entered-view")],
         states: &[("traitor|a traitor|byzantine", "traitor"), ("honest", "honest"), ("changing view", "changing-view")],
         ..ScenarioInfo::DEFAULT

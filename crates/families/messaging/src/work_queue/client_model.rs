@@ -1,9 +1,9 @@
-//! The producer's jobs in the ledger, from the outbox until a consumer has done them or the broker has given up.
+//! The producer's jobs in the ledger, from the outbox until they are both processed and acknowledged, or the broker has given up.
 
 use lab::prelude::*;
 
 use super::lab::QueueLab;
-use super::oracle::{QueueOracle, leases, waiting};
+use super::oracle::{QueueOracle, is_queued, leases, waiting};
 use super::{BROKER, Config, FIRST_CONSUMER, Node, Note, Op, PRODUCER, RETRY_US, Source};
 use crate::client_model::{QUEUED_WRITES, disks_keep_up};
 
@@ -15,6 +15,8 @@ const OUTBOX_OVERLOAD: u64 = 10_000;
 pub(super) struct QueueClients {
     /// The id of the newest job.
     published: u64,
+    /// The jobs that a consumer has processed, and that the broker still holds.
+    unacknowledged: sim::Set<u64>,
     /// The latest failed attempt, unless one has succeeded since.
     failure: LastSeen,
     /// The highest settings so far. An attempt that began with them runs its course.
@@ -52,20 +54,22 @@ impl ClientModel<QueueLab> for QueueClients {
         {
             (0..count).for_each(|_| ledger.record(PRODUCER, JOB, Service::Failed));
         }
-        if record.event.node() < Some(FIRST_CONSUMER) {
-            return;
-        }
         for note in record.notes() {
             match *note {
                 // The work has no other effect in this model, so the note is the effect.
                 Note::Processed(id) => {
-                    ledger.end(PRODUCER, id, Service::Served);
+                    self.unacknowledged.insert(id);
                     self.failure = LastSeen::default();
                 }
                 Note::Failed(_) => self.failure.mark(record.time_us),
                 Note::Slowed(times) => self.slowdown_max = self.slowdown_max.max(times),
                 _ => {}
             }
+        }
+
+        while let Some(id) = self.unacknowledged.iter().copied().find(|&id| !is_queued(id, world)) {
+            self.unacknowledged.remove(&id);
+            ledger.end(PRODUCER, id, Service::Served);
         }
     }
 
@@ -131,7 +135,8 @@ mod tests {
             .at_ms(1_000, cmd::request("p1", Op::Publish(200)))
             .run_until_ms(30_000);
         let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
-        assert_eq!(run.metric("client-max-latency-ms"), run.metric("done-at-ms"));
+        let last_ack_ms = run.metric("client-max-latency-ms") - run.metric("done-at-ms");
+        assert!((1..100).contains(&last_ack_ms), "{last_ack_ms} ms");
         assert_eq!((figures, run.service_text().as_str()), ([200, 0, 0], "200 jobs have succeeded"));
     }
 

@@ -294,12 +294,9 @@ impl QueueOracle {
     fn check_kept(&mut self, at: At, id: u64, world: &World<Node>) {
         let Some(&job) = self.open.get(&id) else { return };
         let is_gone = !world.node_ids().any(|node| node == BROKER);
-        let at_broker = match world.node(BROKER) {
-            Some(Node::Broker(broker)) => broker.queue.contains(id),
-            Some(Node::Table(table)) => table.open.contains_key(&id),
-            _ => !is_gone && world.disk(BROKER).files().contains_key(&id),
-        };
-        if at_broker || world.node_ids().filter_map(|node| world.node(node)?.consumer()).any(|it| it.holds(id)) {
+        if is_queued(id, world)
+            || world.node_ids().filter_map(|node| world.node(node)?.consumer()).any(|it| it.holds(id))
+        {
             return;
         }
         self.open.remove(&id);
@@ -394,6 +391,15 @@ impl QueueOracle {
 /// Returns the table, if the jobs are in one and its database is up.
 pub(super) fn table(world: &World<Node>) -> Option<&Table> {
     world.node(BROKER).and_then(Node::table)
+}
+
+/// Returns whether the broker or the table still has a job, waiting or leased.
+pub(super) fn is_queued(id: u64, world: &World<Node>) -> bool {
+    match world.node(BROKER) {
+        Some(Node::Broker(broker)) => broker.queue.contains(id),
+        Some(Node::Table(table)) => table.open.contains_key(&id),
+        _ => world.presence(BROKER) == sim::Presence::Present && world.disk(BROKER).files().contains_key(&id),
+    }
 }
 
 /// Returns the consumer and the job of each lease in force.

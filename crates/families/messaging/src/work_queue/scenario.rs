@@ -2,6 +2,13 @@
 
 use lab::prelude::*;
 
+use super::{Msg, Node};
+
+/// The event of a job that has been processed, and that the broker has let go. The metric of the same name counts these jobs.
+const DONE: &str = "client-served";
+/// The event of an ack that reaches the broker.
+const ACKED: &str = "acked";
+
 pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
     settings: &[
         ("buffer", "20"),
@@ -32,7 +39,9 @@ pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
         Phrase::new("recover|fix", "slow").with(&["1"]),
     ],
     events: &[
-        ("done|processed|completed|finished|ack|acks", "processed"),
+        ("done|completed", DONE),
+        ("processed|finished", "processed"),
+        ("ack|acks", ACKED),
         ("redelivery|redeliveries|redelivered|requeued|retry|retries", "requeued"),
         (
             "dead letter|dead letters|dead-lettered|dead letter queue|\
@@ -41,6 +50,7 @@ pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
         ),
         ("lease expires|lease expired|lease expiry|visibility timeout|timeout|timeouts", "lease-expired"),
     ],
+    sent_at: &[(DONE, "processed"), (ACKED, "processed")],
     states: &[("busy|working|has a job", "busy"), ("idle", "idle")],
     claims: &[
         ("queue drains|queue to drain|queue is drained|queue is empty|drain", "client-waiting = 0"),
@@ -53,3 +63,9 @@ pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
     advice: "Jobs have numbers, and workers take them by themselves: `enqueue 3 jobs`",
     ..ScenarioInfo::DEFAULT
 };
+
+pub(super) fn events(record: &Record<Node>, ledger: &ClientLedger) -> Vec<&'static str> {
+    let is_ack = matches!(record.event, Event::Deliver { msg: Msg::Ack(_), .. });
+    let is_done = ledger.completions().iter().any(|job| job.service == Service::Served);
+    state_tags(&[(ACKED, is_ack), (DONE, is_done)])
+}

@@ -11,7 +11,10 @@ pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
     traffic: &["request-every-ms"],
     needs_load: true,
     setting_words: &[("rate|capacity", "limit")],
-    phrases: &[Phrase::new("send|burst|request|make", "burst").with(&["#"])],
+    phrases: &[
+        Phrase::new("send|burst|request|make", "burst").with(&["#"]),
+        Phrase::new("straddle", "straddle").until("straddled|window-overrun|log-held|bucket-drained"),
+    ],
     mistakes: &[Mistake::new(
         "wait for [a|the] refill|tokens",
         "wait 1s",

@@ -12,7 +12,7 @@
 //! majority, and there is no failover while the monitor is down. The monitor replaces only a silent primary: one that still
 //! answers it, but has a full disk or is cut off from its replicas or clients, blocks writes until that is repaired. Left out:
 //! leases and quorum reads (a replaced primary can serve stale reads), in-sync replica sets, falling back to asynchronous
-//! replication, and replacing a server that is gone for good.
+//! replication, a server that restarts as a primary (a restart always makes it a replica), and replacing a server that is gone for good.
 
 mod lab;
 mod purposes;

@@ -22,7 +22,8 @@
 //! Tolerates: crashes, pauses, partitions, torn and slow disks, and lost, duplicated or delayed messages. There is no failover
 //! while the monitor is down. The monitor replaces only a silent primary: one that still answers it, but has a full disk or is
 //! cut off from its clients or the replicas that it waits for, blocks writes until that is repaired. Left out: in-sync replica
-//! sets, falling back to asynchronous replication, and replacing a server that is gone for good, for which synchronous writes
+//! sets, falling back to asynchronous replication, a server that restarts as a primary (a restart always makes it a replica, so
+//! only a partition or a pause leaves two primaries), and replacing a server that is gone for good, for which synchronous writes
 //! wait forever.
 
 mod client;

@@ -240,6 +240,11 @@ impl Client {
         first.unwrap_or(self.next_chunk)..self.next_chunk
     }
 
+    /// Whether it is loading or reading the stored file. It begins with both, to verify the file.
+    pub fn is_busy_with_stored_file(&self) -> bool {
+        !self.import.is_confirmed() || self.jobs.iter().any(|job| matches!(job, Job::Read { first: 1, .. }))
+    }
+
     pub fn pending_reads(&self) -> usize {
         self.jobs.iter().filter(|job| matches!(job, Job::Read { .. })).count()
     }

@@ -88,6 +88,10 @@ impl Import {
         fx.set_timer(Timer::Import, config.timeout_us);
     }
 
+    pub fn is_confirmed(&self) -> bool {
+        self.unconfirmed.is_empty()
+    }
+
     /// Records a confirmation. After the last one, returns the offset of the file's last byte, to verify it.
     pub fn on_imported(&mut self, node: NodeId) -> Option<u64> {
         let was_waiting = self.unconfirmed.contains(node);

@@ -27,7 +27,7 @@ static INFO: LabInfo = LabInfo {
     title: "Service discovery",
     listing: ListingInfo {
         family: "Traffic",
-        summary: "A crashed instance stays in the registry until its TTL expires. Until then, clients keep calling it.",
+        summary: "A crashed instance stays in the registry for up to 1.5 TTLs, until a sweep removes it. Until then, clients keep calling it.",
         topics: &[
             "service registry",
             "heartbeat",

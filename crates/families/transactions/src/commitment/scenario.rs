@@ -2,6 +2,11 @@
 
 use lab::prelude::*;
 
+use super::{Note, Reason};
+
+/// The event of a node that makes or learns the decision of the whole transaction.
+const GLOBAL_DECISION: &str = "global-decision";
+
 pub(crate) const SCENARIO: ScenarioInfo = ScenarioInfo {
     size: "participants",
     infrastructure: &["n1"],
@@ -39,6 +44,7 @@ pub(crate) const SCENARIO: ScenarioInfo = ScenarioInfo {
     events: &[
         ("abort|aborts|aborted|rollback|rolls back|rolled back", "aborted"),
         ("decision|decisions|decide|decides|decided", "committed|aborted"),
+        ("global decision|global decisions", GLOBAL_DECISION),
     ],
     states: &[
         ("prepared|ready", "prepared"),
@@ -55,9 +61,17 @@ pub(crate) const SCENARIO: ScenarioInfo = ScenarioInfo {
             "all nodes agree|all agree|everyone agrees|participants agree",
             "participants are committed or participants are aborted",
         ),
+        ("decision", "global decision"),
         ("votes|all votes", "participants are prepared"),
         ("precommit|pre-commit", "participants are pre-committed"),
         ("commit|transaction commits|transaction committed|transaction is committed", "participants are committed"),
     ],
     ..ScenarioInfo::DEFAULT
 };
+
+/// A participant that votes no aborts at once, but the transaction is undecided until another node has heard of that.
+pub(crate) fn events<'a>(mut notes: impl Iterator<Item = &'a Note>) -> Vec<&'static str> {
+    let is_vote = |why: &Reason| matches!(why, Reason::Locked(_) | Reason::Short(_) | Reason::NotVoted(_));
+    let is_decision = notes.any(|note| matches!(note, Note::Decided { why, .. } if !is_vote(why)));
+    state_tags(&[(GLOBAL_DECISION, is_decision)])
+}

@@ -8,7 +8,7 @@ use crate::play::fact::Fact;
 use crate::play::history::Attempt;
 use crate::print;
 use crate::story::bound::Unit;
-use crate::story::cast::MemberId;
+use crate::story::cast::{Member, MemberId};
 use crate::story::claim::{Claim, NodeClaim, NodeTest, RequestTest, Tense, Word};
 use crate::story::datum::{self, Datum};
 use crate::words::{first, is_listed, listed};
@@ -36,12 +36,12 @@ impl Judge<'_> {
             }
             Claim::Node(NodeClaim { test: NodeTest::Is(_), tense: Tense::Now, .. })
             | Claim::Role { .. }
-            | Claim::OneLeader
-            | Claim::TwoLeaders(Tense::Now) => cast.describe(),
+            | Claim::OneLeader => cast.describe(),
+            Claim::TwoLeaders(Tense::Now) => cast.describe() + &self.demotion(claim),
             Claim::Node(claim) => joined(ids(&claim.nodes).into_iter().map(|node| self.about_node(node, claim)), ", "),
             Claim::TwoLeaders(Tense::Ever) => match playhead.first_held_us(&Fact::TwoLeaders) {
                 Some(time_us) => format!("two nodes led at {}", duration(time_us)),
-                None => "two nodes never led at once".to_owned(),
+                None => "two nodes never led at once".to_owned() + &self.demotion(claim),
             },
             Claim::Agree(Some(nodes)) => joined(ids(nodes).into_iter().map(|node| self.copy(node)), ", "),
             Claim::Agree(None) | Claim::Everywhere(_) => self.copies(),
@@ -74,6 +74,17 @@ impl Judge<'_> {
                 let deciding = claims.iter().filter(|part| self.holds(part) == self.holds(claim));
                 joined(deciding.map(|part| self.evidence(part)), "; ")
             }
+        }
+    }
+
+    /// A further sentence for a false claim of two leaders, if the earlier one has crashed and restarted in another role.
+    fn demotion(&self, two_leaders: &Claim) -> String {
+        let crashed = self.playhead.history.crashed_leaders.iter().map(|&node| &self.playhead.cast[node]);
+        match crashed.rev().find(|member| member.is_running() && !member.has_role("leader")) {
+            Some(Member { name, role, .. }) if !self.holds(two_leaders) => format!(
+                ". {name} lost its role in the crash, and restarted as {role}. To let it keep the role, use `isolate {name}` and no crash"
+            ),
+            _ => String::new(),
         }
     }
 

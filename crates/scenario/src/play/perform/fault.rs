@@ -154,6 +154,9 @@ impl Performer {
         if let Some(data) = self.playhead.stored(node) {
             self.playhead.history.data_at_crash.insert(node, data);
         }
+        if self.playhead.cast[node].has_role("leader") {
+            self.playhead.history.crashed_leaders.push(node);
+        }
         self.on_node(NamedCommand::Crash, node)
     }
 

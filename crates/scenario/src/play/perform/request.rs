@@ -45,6 +45,7 @@ impl Performer {
             let step = self.playhead.session.step_count();
             let RequestEffects { end_us, reached, deliveries } =
                 self.playhead.follow_request(request.op.needs_idle_client.then_some(dispatch.node))?;
+            let end_us = end_us.max(self.playhead.end_of_next_note(request.phrase.last_notes)?);
             if let Some(server) = dispatch.server {
                 self.check_reached(request, server, &reached)?;
                 let is_sent_there = deliveries.iter().any(|it| (it.from, it.to) == (dispatch.node, server));

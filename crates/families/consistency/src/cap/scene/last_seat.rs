@@ -28,9 +28,7 @@ fn status(site: &Site) -> Option<Status> {
         return Some(Status::new(StatusKind::Blocked, "Buyer waits"));
     }
     Some(match site.last? {
-        Ret::Booked(seat) if site.books.sellers(seat).count_ones() > 1 => {
-            Status::new(StatusKind::Trouble, "Double sale")
-        }
+        Ret::Booked(seat) if site.books.sellers(seat).count_ones() > 1 => Status::new(StatusKind::Trouble, "Oversold"),
         Ret::Sold | Ret::Booked(_) => Status::new(StatusKind::Done, "Sold the seat"),
         Ret::Refused => Status::new(StatusKind::Trouble, "Refused"),
         Ret::SoldOut | Ret::Count(1..) => Status::new(StatusKind::Idle, "“Sold out”"),

@@ -115,6 +115,10 @@ impl SceneModel<QueueLab> for QueueScene {
         vec![if consumer.inbox.is_empty() { "idle" } else { "busy" }]
     }
 
+    fn events(&self, record: &Record<Node>, context: LabContext<'_, QueueLab>) -> Vec<&'static str> {
+        super::scenario::events(record, context.ledger)
+    }
+
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         Some(MessageLabel::new(match *msg {
             Msg::Publish(batch) if batch.count > 1 => format!("{} jobs", batch.count),

@@ -151,7 +151,7 @@ impl JobScene {
         let files = if splits.len() > 2 { format!("{} maps", splits.len()) } else { list };
         let is_dead = coordinator(context).is_some_and(|it| !it.workers.contains_key(&worker));
         let status = match running {
-            _ if is_dead => Some(Status::new(StatusKind::Trouble, "Presumed dead")),
+            _ if is_dead => Some(Status::new(StatusKind::Trouble, "Suspected dead")),
             Some((_, Phase::Shuffling { .. })) => Some(Status::new(StatusKind::Blocked, "Shuffling")),
             Some((attempt, Phase::Mapping)) if worker == STRAGGLER && attempt.job.options.straggler > 1 => {
                 Some(Status::new(StatusKind::Trouble, format!("Slow: {}× as long", attempt.job.options.straggler)))

@@ -26,7 +26,7 @@ pub(super) fn part(router: &RouterState, traffic: &Traffic, hot: Option<Shard>, 
     }
     let ranges = Ranges {
         rows: vec![BarRow { bars: bars(router, hot, world), ..BarRow::default() }],
-        probe: traffic.recent_writes(world).last().map(|write| (write.key.name(), key_position(write.key, router))),
+        probe: traffic.marked_key(world).map(|key| (key.name(), key_position(key, router))),
         heat,
         heat_label: "load".into(),
         ..Ranges::default()

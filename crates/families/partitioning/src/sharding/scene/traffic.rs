@@ -5,7 +5,7 @@ use lab::prelude::*;
 
 use crate::sharding::lab::{PACE, ShardingLab};
 use crate::sharding::workload::HOT_STREAK;
-use crate::sharding::{Access, CallId, Key, Msg, Node, Note, ROUTER};
+use crate::sharding::{Access, CallId, Key, Msg, Node, Note, Op, ROUTER};
 use algorithms::shard_map::{Shard, ShardMap};
 
 /// The number of writes and scans that the figures cover.
@@ -43,6 +43,8 @@ pub(super) struct Traffic {
     /// The share of the keys that the latest move relocated, in percent.
     moved: Level,
     pub range_scan: Option<RangeScan>,
+    /// The key of the user's latest read or write, and the time of that request.
+    requested: Option<(Key, u64)>,
     turned_hot_us: Option<u64>,
     /// The epoch of the latest redirect, and the time of that epoch's first one.
     redirect: Option<(u64, u64)>,
@@ -58,6 +60,7 @@ impl Traffic {
             slow_scans: Level::new(PACE.window_us),
             moved: Level::new(PACE.window_us),
             range_scan: None,
+            requested: None,
             turned_hot_us: None,
             redirect: None,
         }
@@ -72,6 +75,11 @@ impl Traffic {
         if let Some(router) = world.node(ROUTER).and_then(Node::router) {
             let routing = &router.mover.plan.routing;
             for (_, msg) in record.sent(world) {
+                if let Msg::Request { key, .. } = *msg
+                    && matches!(record.event, Event::Command(Command::Request { op: Op::Get(_) | Op::Put(_), .. }))
+                {
+                    self.requested = Some((key, time_us));
+                }
                 match *msg {
                     Msg::Request { id, access: Access::Put, key } if id > self.last_id => {
                         self.last_id = id;
@@ -114,6 +122,14 @@ impl Traffic {
         let age_us = PACE.window_us.max(2 * WRITES as u64 * world.config().write_interval_us);
         let since_us = world.time_us().saturating_sub(age_us);
         self.writes.iter().filter(move |write| write.time_us >= since_us)
+    }
+
+    /// Returns the key that the bar marks: the one that the user has just asked for, or else the latest write's.
+    pub fn marked_key(&self, world: &World<Node>) -> Option<Key> {
+        match self.requested {
+            Some((key, time_us)) if world.time_us() <= time_us + PACE.window_us => Some(key),
+            _ => self.recent_writes(world).last().map(|write| write.key),
+        }
     }
 
     /// Returns the percentage of the recent writes that went to the shards that pass a test.

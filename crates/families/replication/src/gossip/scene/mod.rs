@@ -151,7 +151,7 @@ impl GossipScene {
         card.status = if blocked_by(world, id).is_some() {
             Some(Status::new(StatusKind::Blocked, "Blocked"))
         } else if is_listed_as(MemberState::Dead, id, world) {
-            Some(Status::new(StatusKind::Trouble, "Declared dead"))
+            Some(Status::new(StatusKind::Trouble, "Declared\u{a0}dead"))
         } else if is_listed_as(MemberState::Suspect, id, world) {
             Some(Status::new(StatusKind::Blocked, "Suspected"))
         } else if has_died_out && !self.has_rumor(node) {

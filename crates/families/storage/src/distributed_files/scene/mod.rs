@@ -98,6 +98,11 @@ impl SceneModel<FilesLab> for FileScene {
         Some(name_node_role(context.world.node(node)?.name()?.is_active))
     }
 
+    fn states(&self, node: NodeId, context: LabContext<'_, FilesLab>) -> States {
+        let client = context.world.node(node).and_then(Node::client);
+        state_tags(&[(STARTING, client.is_some_and(|client| client.is_busy_with_stored_file()))])
+    }
+
     fn label(&self, msg: &Msg, names: &Names) -> Option<MessageLabel> {
         let text = match msg {
             Msg::Replica(copy, chunk) => {

@@ -51,7 +51,7 @@ pub(super) fn balancer(
         rows.push(Row::new("Load", text).mark_if(is_overloaded, Mark::Wrong));
     }
     let status = match comparison {
-        _ if fails_open(world) => Some(Status::new(StatusKind::Trouble, "Failing open")),
+        _ if fails_open(world) => Some(Status::new(StatusKind::Trouble, "Failing\u{a0}open")),
         Some(comparison) if queues::is_focused(world.config(), display) => Some(comparison.status(names)),
         _ => None,
     };

@@ -16,8 +16,9 @@ const SETTLING_US: u64 = PACE.window_us / 4;
 pub(super) struct Traffic {
     lost_sessions: Level,
     last_loss: LastSeen,
-    /// The mean response time after the latest response, and its value when the policy last changed, in µs.
-    mean_us: Option<u64>,
+    /// The window of the figures at the latest step that was no command.
+    window: Option<Window>,
+    /// The mean response time that was shown when the policy last changed, in µs.
     mean_before_us: Option<u64>,
     policy_change: LastSeen,
     /// The requests that each server gets.
@@ -29,27 +30,25 @@ impl Traffic {
         Self {
             lost_sessions: Level::new(PACE.window_us),
             last_loss: LastSeen::default(),
-            mean_us: None,
+            window: None,
             mean_before_us: None,
             policy_change: LastSeen::default(),
             picks: vec![Samples::EMPTY; servers],
         }
     }
 
-    pub fn observe(
-        &mut self,
-        record: &Record<Node>,
-        LabContext { world, oracle, ledger, .. }: LabContext<'_, BalanceLab>,
-    ) {
+    pub fn observe(&mut self, record: &Record<Node>, context: LabContext<'_, BalanceLab>) {
+        let LabContext { world, oracle, ledger, .. } = context;
         let window = ledger.window(world.time_us());
         match record.event {
             Event::Command(Command::Set { key, .. }) if key == sim::ParamKey::of("policy") => {
-                self.mean_before_us = self.mean_us;
+                // The command has already restarted the ledger's window.
+                let shown = self.window.map(|window| Self::response_time(window.at(record.time_us), context));
+                self.mean_before_us = shown.and_then(|headline| headline.figure()).filter(|&mean_us| mean_us > 0);
                 self.policy_change.mark(record.time_us);
             }
             Event::Command(_) => self.mean_before_us = None,
-            _ if ledger.completions().is_empty() => {}
-            _ => self.mean_us = ledger.recent().waits_us.within(window).mean(),
+            _ => self.window = Some(window),
         }
         for note in record.notes() {
             if let Note::Picked(server) = *note
@@ -81,7 +80,7 @@ impl Traffic {
             return [self.lost_sessions.headline("Sessions lost so far", now_us).warn_if(is_losing), errors];
         }
 
-        let mut response_time = Self::response_time(context);
+        let mut response_time = Self::response_time(context.window(), context);
         if self.policy_change.is_within(SETTLING_US, now_us) {
             response_time = response_time.showing(Headline::UNKNOWN);
         }
@@ -110,8 +109,7 @@ impl Traffic {
 
     /// Shows the mean response time. Requests that are still waiting count with their age, but can only raise the mean:
     /// an age is a lower bound.
-    fn response_time(LabContext { world, oracle, ledger, .. }: LabContext<'_, BalanceLab>) -> Headline {
-        let window = ledger.window(world.time_us());
+    fn response_time(window: Window, LabContext { oracle, ledger, .. }: LabContext<'_, BalanceLab>) -> Headline {
         let mut history = ledger.recent().waits_us.means(window);
         let mut count = ledger.recent().waits_us.within(window).count;
         let ended_mean_us = history.pop().unwrap_or(0);

@@ -105,6 +105,10 @@ impl SceneModel<CommitLab<Node>> for PhaseScene {
         cards::node_states(node, self.in_focus(context.world.time_us()), context)
     }
 
+    fn events(&self, record: &Record<Node>, _: Context<'_>) -> Vec<&'static str> {
+        crate::commitment::scenario::events(record.notes())
+    }
+
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         Some(match *msg {
             Msg::PreCommit { tx } => MessageLabel::new(format!("pre-commit T{tx}")).lands(cards::PHASE),

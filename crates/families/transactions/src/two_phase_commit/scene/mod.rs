@@ -97,6 +97,10 @@ impl SceneModel<CommitLab<Node>> for BankScene {
         cards::node_states(node, self.transfers.in_focus(), context)
     }
 
+    fn events(&self, record: &Record<Node>, _: Context<'_>) -> Vec<&'static str> {
+        crate::commitment::scenario::events(record.notes())
+    }
+
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         scene::label(msg, cards::PENDING, cards::STATE)
     }

@@ -67,8 +67,11 @@ impl Painter<'_> {
             Some(Clock::Wall) if !self.is_authored(event) => Vec::new(),
             Some(Clock::Vector) => {
                 let cell = |column: &Column| {
-                    let text = self.vector_entry(event, column).to_string();
-                    Cell { width: (0.45 + 0.65 * text.len() as f64) * self.em, text, ground: column.ground }
+                    let count = self.vector_entry(event, column);
+                    // A process without a line has no color that would tell whose entry this is.
+                    let has_line = self.plot.diagram.processes.contains(&column.name);
+                    let text = if has_line { count.to_string() } else { format!("{}:{count}", column.name) };
+                    Cell { width: (0.45 + 0.65 * text.chars().count() as f64) * self.em, text, ground: column.ground }
                 };
                 self.columns(&[event]).iter().map(cell).collect()
             }

@@ -137,7 +137,7 @@ fn the_stage_shows_failing_open() {
     let session = outage.session_at_ms(9_000);
     save(&session, "fail-open");
     assert_eq!(callout_id(&session), "failing-open");
-    assert_eq!(card(&session, "n1").status.unwrap().text, "Failing open");
+    assert_eq!(card(&session, "n1").status.unwrap().text, "Failing\u{a0}open");
     assert_eq!(headline_values(&session)[1], "0 %");
 }
 
