@@ -13,6 +13,8 @@ const FAILOVER_US: u64 = 1_000_000;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Lock {
     pub owner: Option<Owner>,
+    /// The client whose lease the latest release has ended. It serves only the narration.
+    pub released: Option<NodeId>,
     pub token: FencingToken,
     /// Counts changes, so that the replica can ignore old copies.
     pub version: u64,
@@ -80,6 +82,7 @@ impl Store {
         if self.is_expired(now_us, fx.config())
             && let Some(owner) = self.lock.owner.take()
         {
+            self.lock.released = None;
             fx.note(Note::Expired(owner));
             self.save(fx);
         }
@@ -159,7 +162,7 @@ impl Store {
                 Some(self.answer(owner, round, now_us, fx))
             }
             Msg::Release(owner) if self.lock.owner == Some(owner) || bug!(fx, delete_without_owner_check) => {
-                self.lock.owner = None;
+                self.lock.released = self.lock.owner.take().map(|owner| owner.client);
                 self.save(fx);
                 None
             }
