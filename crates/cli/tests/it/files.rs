@@ -6,6 +6,8 @@ use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use resvg::tiny_skia::Pixmap;
+
 use crate::calls::{empty_folder, finish};
 
 const STORY: &str = "raft: A, B, C\ncrash A\n";
@@ -99,6 +101,40 @@ fn the_file_of_a_stranger_is_replaced_only_by_force() {
 
         folder.succeeds(&format!("{line} --force"));
         assert!(fs::read(folder.path(output)).unwrap().len() > 100, "{line}");
+    }
+}
+
+#[test]
+fn a_file_of_the_same_format_from_another_program_is_refused() {
+    let folder = Folder::new("same-format");
+    let mut gif = gif::Encoder::new(Vec::new(), 1, 1, &[0; 6]).unwrap();
+    gif.write_frame(&gif::Frame::from_indexed_pixels(1, 1, [0], None)).unwrap();
+    folder.write("clip.gif", gif.into_inner().unwrap());
+    folder.write("photo.png", Pixmap::new(1, 1).unwrap().encode_png().unwrap());
+    folder.write("message.json", r#"{"blocks":[{"type":"divider"}]}"#);
+    folder.succeeds("render a.netsplit --animate > figure");
+    folder.write("poster.svg", format!("<svg xmlns=\"http://www.w3.org/2000/svg\">{}</svg>", folder.read("figure")));
+
+    for options in [
+        "--scale 1 -o photo.png",
+        "--frames 0s..1s@1 -o clip.gif",
+        "--at 2s --lens log --json -o message.json",
+        "--animate -o poster.svg",
+    ] {
+        folder.refuses(&format!("render a.netsplit {options}"), "is not an earlier output");
+    }
+}
+
+#[test]
+fn an_edited_picture_is_refused_although_it_still_has_its_stamp() {
+    let folder = Folder::new("edited");
+    for (options, name) in [("--scale 1", "out.png"), ("--frames 0s..1s@1", "out.gif")] {
+        let line = format!("render a.netsplit {options} -o {name}");
+        folder.succeeds(&line);
+        let mut bytes = fs::read(folder.path(name)).unwrap();
+        bytes[100] ^= 1;
+        folder.write(name, bytes);
+        folder.refuses(&line, "or was edited");
     }
 }
 

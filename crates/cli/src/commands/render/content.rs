@@ -3,7 +3,7 @@
 use std::fmt::{self, Display};
 use std::path::Path;
 
-use serde_json::Value;
+use catalog::animation::is_svg;
 
 use super::stamp::Carrier;
 
@@ -27,22 +27,14 @@ impl Content {
             .find(|kind| path.ends_with(kind.ending()))
     }
 
-    /// The kind of an existing file, if `render` could have written it.
-    pub fn of_file(bytes: &[u8]) -> Option<Self> {
-        if bytes.starts_with(b"\x89PNG") {
-            return Some(Self::Png);
-        }
-        if bytes.starts_with(b"GIF8") {
-            return Some(Self::Gif);
-        }
-
+    /// The kind of an existing file, if it is an SVG from netsplit. A drawing that only contains one is not.
+    pub fn of_svg(bytes: &[u8]) -> Option<Self> {
         let text = String::from_utf8_lossy(bytes);
-        if text.contains("class=\"netsplit-animation\"") {
+        let (root_attributes, _) = text.split_once("<svg")?.1.split_once('>')?;
+        if is_svg(&text) && root_attributes.contains("class=\"netsplit-animation\"") {
             Some(Self::Figure)
         } else if text.starts_with("<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"netsplit-") {
             Some(Self::Svg)
-        } else if serde_json::from_str::<Value>(&text).is_ok_and(|pane| pane["blocks"].is_array()) {
-            Some(Self::Json)
         } else {
             None
         }
@@ -66,13 +58,13 @@ impl Content {
         }
     }
 
-    /// The way in which it carries a stamp. A GIF needs none, because the user always names it.
-    pub const fn carrier(self) -> Option<Carrier> {
+    /// The way in which it carries a stamp.
+    pub const fn carrier(self) -> Carrier {
         match self {
-            Self::Figure | Self::Svg => Some(Carrier::Svg),
-            Self::Png => Some(Carrier::Png),
-            Self::Json => Some(Carrier::Json),
-            Self::Gif => None,
+            Self::Figure | Self::Svg => Carrier::Svg,
+            Self::Png => Carrier::Png,
+            Self::Gif => Carrier::Gif,
+            Self::Json => Carrier::Json,
         }
     }
 }

@@ -14,6 +14,8 @@ use crate::input::STANDARD_STREAM;
 
 /// The origin in the stamp of a frame.
 const FRAME_ORIGIN: &str = "--frames";
+/// The origin in the stamp of a single PNG, GIF or pane.
+const PICTURE_ORIGIN: &str = "--output";
 
 /// Decides which files a call may replace, and writes them.
 pub struct Writer {
@@ -43,14 +45,21 @@ impl Writer {
         Ok(())
     }
 
-    /// Writes a file without a source under the name that the user gave. It replaces only a file of the same kind.
+    /// Writes a file without a source under the name that the user gave. It replaces only an earlier output of the same kind.
     pub fn write_picture(&self, path: &Path, bytes: &[u8], content: Content) -> Result<(), Failure> {
-        self.check(path, |old| match Content::of_file(old) {
-            Some(found) if found == content => None,
+        let carrier = content.carrier();
+        let is_stamped = |old: &[u8]| [PICTURE_ORIGIN, FRAME_ORIGIN].iter().any(|it| stamp::is_valid(old, carrier, it));
+        self.check(path, |old| match Content::of_svg(old) {
             Some(Content::Figure) => Some(format!("is a figure with its source, which {content} would lose")),
-            _ => Some("is not an earlier output of this command".to_owned()),
+            found if found == Some(content) || is_stamped(old) => None,
+            _ => Some("is not an earlier output of this command, or was edited".to_owned()),
         })?;
-        write_atomically(path, bytes)
+
+        // A still SVG needs no stamp, because its root element has netsplit's class.
+        if content == Content::Svg {
+            return write_atomically(path, bytes);
+        }
+        write_atomically(path, &stamp::add(bytes, carrier, PICTURE_ORIGIN))
     }
 
     /// Writes an animated figure. It replaces one that has the same source, or that was drawn from a file of the same name.
@@ -59,7 +68,7 @@ impl Writer {
         let origin = Path::new(input).is_file().then(|| Path::new(input).file_name()).flatten();
         let origin = origin.map(|name| name.to_string_lossy());
 
-        self.check(path, |old| match Content::of_file(old) {
+        self.check(path, |old| match Content::of_svg(old) {
             Some(Content::Svg) => None,
             Some(Content::Figure) => {
                 let is_own = origin.as_ref().is_some_and(|origin| stamp::is_valid(old, Carrier::Svg, origin));
@@ -82,7 +91,7 @@ impl Writer {
         content: Content,
         mut draw: impl FnMut(usize) -> Result<Vec<u8>, Failure>,
     ) -> Result<(), Failure> {
-        let carrier = content.carrier().expect("a GIF is one file");
+        let carrier = content.carrier();
         let path_of = |frame: usize| -> PathBuf { folder.join(format!("{frame:04}{}", content.ending())) };
         let is_own = |old: &[u8]| stamp::is_valid(old, carrier, FRAME_ORIGIN);
 

@@ -6,20 +6,25 @@
 use lab::hashing::HashKind;
 use png::text_metadata::{EncodableTextChunk, TEXtChunk};
 
+/// Begins a comment in a GIF. Its text follows in blocks, each after its length, up to an empty one.
+const GIF_COMMENT_START: [u8; 2] = [0x21, gif::Extension::Comment as u8];
+
 /// The formats that can carry a stamp.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Carrier {
     Svg,
     Png,
+    Gif,
     Json,
 }
 
 impl Carrier {
-    /// The length of the file's end, which follows the stamp: PNG's `IEND` chunk, or JSON's last brace and line feed.
+    /// The length of the file's end, which follows the stamp: PNG's `IEND` chunk, GIF's trailer, or JSON's last brace and line feed.
     const fn tail_len(self) -> usize {
         match self {
             Self::Svg => 0,
             Self::Png => 12,
+            Self::Gif => 1,
             Self::Json => 2,
         }
     }
@@ -34,6 +39,7 @@ impl Carrier {
                 TEXtChunk::new("Software", text).encode(&mut chunk).expect("the text is ASCII");
                 chunk
             }
+            Self::Gif => [&GIF_COMMENT_START[..], &[text.len() as u8], text.as_bytes(), &[0]].concat(),
         }
     }
 }
@@ -57,7 +63,7 @@ pub fn is_valid(file: &[u8], carrier: Carrier, origin: &str) -> bool {
 
 fn without_returns(bytes: &[u8], carrier: Carrier) -> Vec<u8> {
     let mut bytes = bytes.to_vec();
-    if carrier != Carrier::Png {
+    if matches!(carrier, Carrier::Svg | Carrier::Json) {
         bytes.retain(|&byte| byte != b'\r');
     }
     bytes
