@@ -149,3 +149,18 @@ test("a tour that takes the stage keeps the reader's run", async ({ page }) => {
   await use(page, /^Back to the run before/);
   await expectMoment(page, mine);
 });
+
+test("a run whose branches are too large to keep returns with its current branch, and says so", async ({ page }) => {
+  await open(page, "?lab=raft-election&paused=1");
+  // Each branch is saved with all the commands before it.
+  const commands = Array.from({ length: 4000 }, (_, at_us) => ({ at_us, do: "heal-all" }));
+  await page.evaluate((commands) => netsplit.load({ ...netsplit.run(), end: undefined, commands }), commands);
+  for (let branch = 0; branch < 10; branch += 1) {
+    await page.evaluate(() => (netsplit.setBranch("a"), netsplit.seek(50_000), netsplit.seek(10_000)));
+    await crash(page, "n1");
+  }
+  const mine = await moment(page);
+  await page.reload();
+  await expectMoment(page, mine);
+  await expect(page.getByRole("alert")).toContainText("Only the current branch is back");
+});

@@ -1,7 +1,9 @@
 // The Embed dialog: its subjects, its fields and its Copy buttons. embed-hosts.spec.mjs builds its snippets into real sites.
-import { button, call, labOf, readDialog, tourText } from "./embed-helpers.mjs";
+import { use } from "./controls.mjs";
+import { button, call, inside, labOf, readDialog, ready, tourText } from "./embed-helpers.mjs";
 import { expect, expectAccessible, open } from "./fixtures.mjs";
 import { test } from "./hosts.mjs";
+import { MARKER, SCENARIO, SCRIPT_RUN, SYSTEM, SYSTEM_PART, SYSTEM_RUN, decoded, expectForReaders, linkTo } from "./marked-sources.mjs";
 
 test("what the Embed dialog gives for a lab, a run and a tour works when pasted, also without script", async ({ page, host, context, browser }) => {
   test.slow();
@@ -66,4 +68,70 @@ test("setup and snippet are copied apart, and follow the address that is entered
   expect(copied).toEqual(shown);
   expect(shown.setup).toContain('"https://example.org/labs/embed.js"');
   expect(shown.snippet).toContain('app-url="https://example.org/labs/"');
+});
+
+/** The text and the fields of each dialog that shares the open run, by the dialog's name. */
+async function readSharingDialogs(page) {
+  const shown = {};
+  async function read(name) {
+    const dialog = page.getByRole("dialog", { name, exact: true });
+    await expect(dialog.locator("input, textarea").first()).toBeVisible();
+    const values = await dialog.locator("input, textarea").evaluateAll((fields) => fields.map(({ value }) => value));
+    shown[name] = { text: await dialog.innerText(), fields: values.join("\n") };
+    await page.keyboard.press("Escape");
+    await expect(dialog).toBeHidden();
+  }
+
+  await use(page, "Share");
+  await read("Share");
+  await page.evaluate(() => window.netsplitAddon("report"));
+  await read("Report a mistake");
+  await page.evaluate(() => window.netsplitAddon("snippet"));
+  await page.getByRole("combobox", { name: "Show" }).selectOption({ label: "This run at this moment" });
+  await read("Embed in your page");
+  await use(page, "Present");
+  await expect(page.getByRole("navigation", { name: "Presenter" })).toBeVisible();
+  await page.keyboard.press("a");
+  await read("Try this run yourself");
+  return Object.entries(shown);
+}
+
+test("no dialog shares the comments of a system or of the earlier one, and a reload keeps them", async ({ page }) => {
+  await open(page, `?paused=1${linkTo(SYSTEM_RUN)}`);
+  const edited = `${SYSTEM}replicas = 2\n`;
+  await page.evaluate(([system, earlier]) => (netsplit.setSystem(system), netsplit.compareSystem(earlier), netsplit.pause()), [edited, SYSTEM]);
+  await page.reload();
+  await expect.poll(() => page.evaluate(async () => (await netsplit.ready).run().system)).toBe(edited);
+
+  for (const [name, { text, fields }] of await readSharingDialogs(page)) {
+    expect(fields, name).toContain(".before.");
+    expectForReaders(fields, SYSTEM_PART, name);
+    expect(text, name).not.toContain("whole script");
+  }
+});
+
+test("the report of a run that is too large for a link has no comments either", async ({ page }) => {
+  await open(page, "?lab=own-system&paused=1");
+  const commands = Array.from({ length: 6000 }, (_, index) => ({ at_us: 1e9 + index, do: "crash", node: "n1" }));
+  await page.evaluate((run) => netsplit.load(run), { ...SYSTEM_RUN, commands });
+  await expect(page.evaluate(() => netsplit.shareUrl())).rejects.toThrow("too large for a link");
+  await page.evaluate(() => window.netsplitAddon("report"));
+  expectForReaders(await page.getByRole("textbox", { name: "Report", exact: true }).inputValue(), SYSTEM_PART, "the report");
+});
+
+test("each dialog shares a script whole, and says so", async ({ page }) => {
+  await open(page, `?paused=1${linkTo(SCRIPT_RUN)}`);
+  await expect.poll(() => page.evaluate(() => netsplit.run().script)).toBe(SCRIPT_RUN.script);
+  for (const [name, { text, fields }] of await readSharingDialogs(page)) {
+    expect(decoded(fields), name).toContain(MARKER);
+    expect(text, name).toContain("The link includes your whole script, with its comments.");
+  }
+});
+
+test("a figure's link to the lab has no comments", async ({ page, host }) => {
+  await host.open(`<netsplit-lab scenario="${SCENARIO}" guide="false" step="1"></netsplit-lab>`);
+  await ready(labOf(page));
+  const link = inside(labOf(page)).getByRole("link", { name: "Open in the lab" });
+  await link.focus();
+  expectForReaders(await link.getAttribute("href"), "raft:", "the link");
 });

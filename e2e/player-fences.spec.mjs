@@ -1,7 +1,10 @@
 // Fences with a player: those that were drawn ahead, and scenarios that the worker draws.
-import { mkdirSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { pictureName } from "../packages/embed/fence/picture-name.js";
+import { ROOT } from "../packages/netsplit/contents.mjs";
 import { call, labOf, scrollTo } from "./embed-helpers.mjs";
 import { expect, expectAccessible } from "./fixtures.mjs";
 import { test } from "./hosts.mjs";
@@ -32,6 +35,21 @@ test("ten fences that were drawn ahead play and print without the simulator", as
   await expect(page.locator("svg.still:visible")).toHaveCount(10);
   await expect(page.locator("iframe")).toHaveCount(0);
   expect(wasm).toEqual([]);
+});
+
+test("a fence with comments plays its picture, which has none, and goes live", async ({ page, context, host, baseURL }, info) => {
+  const text = `# For Acme\n${STORY}`;
+  writeFileSync(info.outputPath("post.md"), `\`\`\`netsplit\n${text}\`\`\`\n`);
+  execFileSync(process.execPath, [join(ROOT, "packages/netsplit/cli.mjs"), "render", "post.md", "--into", "."], { cwd: info.outputPath() });
+  const svg = readFileSync(info.outputPath(pictureName(text)), "utf8");
+  expect(svg.includes("Acme")).toBe(false);
+
+  const wasm = watchWasm(context);
+  const warnings = watchWarnings(page);
+  await openDrawnAhead(host, baseURL, fence(text), [[text, svg]]);
+  await expectMoving(labOf(page));
+  expect([wasm, warnings]).toEqual([[], []]);
+  expect((await call(labOf(page), "getTour")).steps.map(({ words }) => words)).toEqual(CAPTIONS);
 });
 
 test("a TOML fence keeps its height and id, and its built-in buttons need no simulator", async ({ page, context, host, baseURL }) => {

@@ -7,6 +7,7 @@ import { pictureName } from "../packages/embed/fence/picture-name.js";
 import { DIST, ROOT } from "../packages/netsplit/contents.mjs";
 import { sha256 } from "../packages/netsplit/rewrite.mjs";
 import { withoutStamp } from "../packages/netsplit/stamp.mjs";
+import * as marked from "./marked-sources.mjs";
 
 const STORY = "raft: Oslo, Paris, Tokyo\nelect Tokyo: Zoë’s <b> leads.\n";
 const OTHER = "clocks: A, B\nA -> B: hello\n";
@@ -56,6 +57,41 @@ test("check and render open an animation as its source", () => {
   }
 });
 
+test("the pictures and links of a post have no comments or notes, and a figure that is its own source keeps them", () => {
+  test.slow();
+  const { MARKER, SYSTEM, SYSTEM_PART, decoded, expectForReaders, packed } = marked;
+  const fences = [
+    [marked.SCENARIO, "raft:"],
+    [marked.MERMAID, "participant A"],
+    [`# Acme\nuntil = “200ms” # Acme\nsystem = '''\n${SYSTEM}'''\n`, SYSTEM_PART],
+    [`run = "${marked.linkTo(marked.SYSTEM_RUN)}.before.${packed(SYSTEM)}"\nuntil = "200ms"\n`, SYSTEM_PART],
+    [`tour = "#tour1.${packed(marked.TOUR)}"\nstep = 1\n`, SYSTEM_PART],
+  ];
+  write("post.md", fences.map(([text]) => fence(text)).join("\n"));
+  for (const options of ["--into out", "--animate --base https://example.org/ -o animated.md", "--base https://example.org/ -o still.md"]) {
+    expect(cli(`render post.md ${options}`).status, options).toBe(0);
+  }
+
+  for (const [index, [text, part]] of fences.entries()) {
+    for (const file of [`out/${pictureName(text)}`, `animated-${index + 1}.netsplit.svg`]) expectForReaders(read(file), part, file);
+    for (const file of ["animated.md", "still.md"]) expectForReaders(read(file).match(/^\[!.*/gm)[index], part, `link ${index + 1} of ${file}`);
+    expect(decoded(read(`still-${index + 1}.svg`))).not.toContain(MARKER);
+
+    const own = cli("render - --animate", text).stdout;
+    expect(decoded(own).includes(MARKER), text).toBe(true);
+    const digestOf = (svg) => JSON.parse(cli("check - --json", svg).stdout).digest;
+    expect(digestOf(read(`out/${pictureName(text)}`)), text).toBe(digestOf(own));
+  }
+});
+
+test("a drawing that contains a figure is not replaced", () => {
+  write("a.netsplit", STORY);
+  const poster = `<svg xmlns="http://www.w3.org/2000/svg">${cli("render a.netsplit --animate").stdout}</svg>`;
+  write("poster.svg", poster);
+  expect(cli("render a.netsplit --animate -o poster.svg")).toMatchObject({ status: 1, stderr: expect.stringContaining("is not an earlier output") });
+  expect(read("poster.svg") === poster).toBe(true);
+});
+
 test("a damaged, a foreign and a newer SVG each get their own message", () => {
   const svg = cli("render - --animate", STORY).stdout;
   const files = [
@@ -99,7 +135,7 @@ test("--into draws each fence of a folder once, and says which it skipped", () =
   expect([status, stdout]).toEqual([0, "out: 3 pictures from 3 files: 3 written, 0 unchanged, 0 removed; 2 fences skipped\n"]);
   expect(stderr).toMatch(/^docs.a.md:6: skipped: it has no end.*\ndocs.a.md:10: skipped: it has a guide.*\n$/);
   expect(pictures()).toEqual(namesOf(STORY, TIMED, OTHER));
-  expect(read(`out/${pictureName(STORY)}`)).toBe(cli("render - --animate", STORY).stdout);
+  expect(read(`out/${pictureName(STORY)}`).replace(`,"picture_name":"${pictureName(STORY)}"`, "")).toBe(cli("render - --animate", STORY).stdout);
   expect(cli("render docs --into out").stdout).toContain("0 written, 3 unchanged");
 });
 

@@ -1,4 +1,5 @@
 // Tours and talks as PDF and PowerPoint.
+import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { PDFDocument, PDFName, decodePDFRawStream } from "@cantoo/pdf-lib";
@@ -8,6 +9,7 @@ import { fileName, paragraph, stepLink } from "../assets/addons/slides/content.j
 import { HEIGHT, WIDTH, layOut } from "../assets/addons/slides/layout.js";
 import { fitText, textOf, wrap } from "../assets/addons/slides/text.js";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { MARKER, SCENARIO, SCRIPT_RUN, SYSTEM_PART, SYSTEM_RUN, TOUR, decoded, expectForReaders, linkTo } from "./marked-sources.mjs";
 import { TALK, expectPlace, openTalk, toolbar } from "./talk.mjs";
 
 const measure = ({ text }, size) => (text.length * size) / 2;
@@ -220,6 +222,25 @@ test("slides have no notes unless the speaker asks for them", async ({ page }) =
   expect(slides.map(({ notes }) => notes)).toEqual(["", ""]);
   const pdf = await PDFDocument.load(await saved(dialogOf(page).getByRole("button", { name: "PDF" })));
   expect(pdf.getPages().map((page) => readPdfPage(page).notes)).toEqual([undefined, undefined]);
+});
+
+test("the slides of a talk have no comments or notes, apart from those of a script, which the dialog mentions", async ({ page }) => {
+  test.slow();
+  // Random words do not compress, so this tour is too long for a link.
+  const steps = Array.from({ length: 12 }, () => `[[step]]\nwords = "${randomBytes(140).toString("base64url").replace(/[-_]/g, " ")}."\n`);
+  const parts = [{ scenario: SCENARIO }, { tour: TOUR }, { link: linkTo(SYSTEM_RUN) }, { link: linkTo(SCRIPT_RUN) }, { tour: TOUR + steps.join("") }];
+  const tables = parts.flatMap(Object.entries).map(([key, value]) => `[[part]] # Acme\nnotes = "Ask Acme."\n${key} = ${JSON.stringify(value)}\n`);
+  await open(page, "?present=1&paused=1");
+  await openTalk(page, `format = 1\ntitle = "T"\n${tables.join("")}`);
+  await expect(toolbar(page)).toContainText("Part 1 of 5");
+  await toolbar(page).getByRole("button", { name: "Slides…" }).click();
+  const [ofScenario, ofTour, ofSystem, ofScript, ofLongTour] = await readDeck(await saved(dialogOf(page).getByRole("button", { name: "PowerPoint" })));
+
+  expectForReaders(JSON.stringify(ofScenario), "raft:", "the scenario");
+  expect(ofLongTour.url).toContain("#v1.");
+  for (const [name, slide] of Object.entries({ ofTour, ofSystem, ofLongTour })) expectForReaders(JSON.stringify(slide), SYSTEM_PART, name);
+  expect(decoded(ofScript.url)).toContain(MARKER);
+  await expect(dialogOf(page).getByText("includes your whole script")).toBeVisible();
 });
 
 test("an export survives a failed download, a cancel, and a host that refuses frames", async ({ page, complaints }) => {

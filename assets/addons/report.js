@@ -1,4 +1,5 @@
 // Report a mistake: writes a report that lets somebody else see the same moment of the same run. It sends nothing itself.
+import { SCRIPT_NOTE } from "./kit/address.js";
 import { dialog, make, save } from "./kit/dom.js";
 
 /** Issue trackers refuse addresses that are much longer. */
@@ -9,7 +10,7 @@ function runOf(netsplit) {
   try {
     return netsplit.shareUrl();
   } catch {
-    return JSON.stringify(netsplit.run());
+    return JSON.stringify(netsplit.run({ comments: false }));
   }
 }
 
@@ -81,6 +82,7 @@ export async function start() {
   dialog(
     "Report a mistake",
     make("p", {}, `The report links to this exact moment of your run. ${next}`),
+    netsplit.run().script && make("p", {}, SCRIPT_NOTE),
     make("label", {}, "What is wrong, and what did you expect?", words),
     make("label", {}, "Report", report),
     make(

@@ -1,5 +1,5 @@
 // The "Export slides" dialog: saves the open talk or tour, or one of the lab's tours, as PDF or PowerPoint.
-import { isLocal } from "./kit/address.js";
+import { SCRIPT_NOTE, isLocal } from "./kit/address.js";
 import { dialog, make, save } from "./kit/dom.js";
 import { readTalk } from "./present/talk.js";
 import { captureSlides } from "./slides/capture.js";
@@ -57,6 +57,8 @@ export async function start(page, options = {}) {
   base.value = current?.audience ?? location.href.split(/[?#]/)[0];
   const warning = make("p", { hidden: !isLocal(base.value) }, "These links only work on this computer. To share the slides, enter the address of a public copy of netsplit.");
   base.oninput = () => (warning.hidden = !isLocal(base.value));
+  // Only the export finds out whether a part of a talk has a script.
+  const scriptNote = make("p", { hidden: true }, SCRIPT_NOTE);
   const notes = make("input", { type: "checkbox" });
   const bar = make("progress", { hidden: true, "aria-label": "Export progress" });
   const status = make("p", { role: "status" });
@@ -89,7 +91,7 @@ export async function start(page, options = {}) {
     cancel.focus();
     status.textContent = "Preparing…";
     try {
-      const slides = captureSlides(talk, { theme: theme.value, base: base.value, hasNotes: notes.checked, signal, onProgress });
+      const slides = captureSlides(talk, { theme: theme.value, base: base.value, hasNotes: notes.checked, signal, onProgress, onScript: () => (scriptNote.hidden = false) });
       const file = await Promise.race([loadWriter(page, format).then((write) => write(talk.title, slides)), canceled]);
       const name = fileName(talk.title, format);
       save(name, file);
@@ -111,6 +113,7 @@ export async function start(page, options = {}) {
     make("p", {}, "One 16:9 slide per step, with its picture, its words and a link to the live step."),
     make("div", { class: "slides-options" }, field("Theme", theme), field("Links lead to", base)),
     warning,
+    scriptNote,
     make("label", { class: "slides-notes" }, notes, "Include the speaker’s notes"),
     make("div", { class: "slides-actions" }, ...Object.values(buttons), bar, cancel),
     status,

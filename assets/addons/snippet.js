@@ -1,5 +1,5 @@
 // The Embed dialog: the lines to paste into another site for the open run or tour.
-import { isLocal } from "./kit/address.js";
+import { SCRIPT_NOTE, isLocal } from "./kit/address.js";
 import { dialog, make } from "./kit/dom.js";
 import { newestRelease, ownAddress } from "./kit/release.js";
 import { FENCE_HOSTS, fenceSnippet, fenceText } from "./snippet/fence.js";
@@ -22,7 +22,7 @@ function subjects() {
       return [];
     }
   };
-  const moment = linked("This run at this moment", label, "run", netsplit.shareUrl).map((subject) => ({ ...subject, run: netsplit.run() }));
+  const moment = linked("This run at this moment", label, "run", netsplit.shareUrl).map((subject) => ({ ...subject, run: netsplit.run({ comments: false }) }));
   const runs = commands.length > 0 || system ? [...moment, fresh] : [fresh, ...moment];
   if (!tour) return runs;
   const [whole] = tour.built_in ? [{ name: "This tour", lab, label: tour.title, query: { tour: tour.id } }] : linked("This tour", tour.title, "tour", netsplit.tourUrl);
@@ -75,6 +75,7 @@ export async function start() {
   const paste = codeBlock("snippet", 7, { class: "primary", autofocus: true });
   const address = make("input", { name: "address", value: release?.address ?? ownAddress(), spellcheck: "false", autocapitalize: "none", inputmode: "url" });
   const hint = make("p", { "aria-live": "polite" });
+  const scriptNote = make("p", {}, SCRIPT_NOTE);
   const fields = figureFields();
   const live = preview();
   const blocksFor = (chosen, urls) => {
@@ -101,6 +102,7 @@ export async function start() {
     format.options[0].text = HOSTS[host.value]?.slides ? "With the deck" : "When scrolled into view";
     controls.options[0].text = guide.value ? "Play and Replay" : "Stage and timeline";
     const chosen = Object.fromEntries(new FormData(form));
+    scriptNote.hidden = !offered[chosen.subject].run?.script;
     const urls = locate(chosen.address);
     let blocks;
     let invalid = !urls && "address";
@@ -129,7 +131,7 @@ export async function start() {
   );
   form.elements.subject.value = Math.max(0, offered.findIndex(({ current }) => current));
   update();
-  const columns = make("div", { class: "snippet-columns" }, make("div", {}, form, hint, setup.element, paste.element), live.element);
+  const columns = make("div", { class: "snippet-columns" }, make("div", {}, form, hint, scriptNote, setup.element, paste.element), live.element);
   const element = dialog("Embed in your page", columns);
   element.classList.add("snippet");
   // Focusing Copy has scrolled past the choices.

@@ -40,8 +40,8 @@ export interface Netsplit {
    * newer `load` supersedes it.
    */
   load(run: Run | string): Promise<void>;
-  /** The current branch in the run format, with `end` at the current moment. */
-  run(): Run;
+  /** The current branch in the run format, with `end` at the current moment. `{ comments: false }` leaves out the comments of its system. */
+  run(options?: { comments?: boolean }): Run;
   /** The state at the current moment. */
   getState(): State;
   /** Starts playback. */
@@ -66,7 +66,7 @@ export interface Netsplit {
   setBranch(id: string): void;
   /** `light`, `dark` or `auto`. */
   setTheme(theme: Theme): void;
-  /** A link to the current branch. */
+  /** A link to the current branch, for readers. A system has no comments there, and a script is whole. */
   shareUrl(): string;
   /** The stage at the current moment, as SVG text. */
   exportSvg(): string;

@@ -9,7 +9,7 @@ import { STANDARD_STREAM, readText } from "./text.mjs";
 /** @import { Figure, Still } from "../embed/still/draw.js" */
 /** @import { Fence } from "./markdown.mjs" */
 /** @typedef {{ line: number, message: string }} Problem */
-/** @typedef {{ theme?: string, step?: number, animate?: boolean, width?: number }} DrawOptions */
+/** @typedef {{ theme?: string, step?: number, animate?: boolean, width?: number, isOwnSource?: boolean }} DrawOptions */
 /**
  * @typedef {object} Result Lines count from 1 at the top of the file.
  * @property {number} line
@@ -45,9 +45,9 @@ function whyNotAnimated({ attributes, query }) {
  * Draws an animation if the figure can have one, and otherwise its still.
  * @type {(engine: Engine, figure: Figure, source: string, options: DrawOptions) => Promise<{ still: Still, notAnimated?: string }>}
  */
-async function drawAnimation(engine, figure, source, { theme, width }) {
+async function drawAnimation(engine, figure, source, { theme, width, isOwnSource }) {
   try {
-    const still = await drawStill(engine, figure, { theme, animation: { source, width } });
+    const still = await drawStill(engine, figure, { theme, animation: { source, isOwnSource, width } });
     return still.animated ? { still } : { still, notAnimated: whyNotAnimated(figure) };
   } catch (error) {
     // The figure itself is valid if it is only past a limit of animations.

@@ -1,9 +1,10 @@
 // `npx netsplit render`: a scenario as SVG, or a copy of a Markdown file with pictures in place of its fences.
 import { statSync } from "node:fs";
 import { basename, dirname, extname, join, parse } from "node:path";
+import { parseFence } from "../embed/fence/parse.js";
 import { PICTURE_ENDING } from "../embed/fence/picture-name.js";
 import { figureAddress } from "../embed/still/address.js";
-import { readSource } from "../embed/still/draw.js";
+import { fenceForReaders, isSvg, readSource } from "../embed/still/draw.js";
 import { loadEngine } from "./engine.mjs";
 import { UsageError } from "./errors.mjs";
 import { MARKDOWN_NAME, counted, readDocument, report, runFigures, unreadable, withPictureWarnings } from "./figures.mjs";
@@ -25,6 +26,12 @@ const WIDTH_MAX = 1600;
 const STILL_START = '<svg xmlns="http://www.w3.org/2000/svg" class="netsplit-';
 const FIGURE_CLASS = 'class="netsplit-animation"';
 const NOT_OWN = "is not an earlier output of this command, or was edited";
+
+/**
+ * Whether a text is an animated figure. A drawing that only contains one is not.
+ * @param {string} text
+ */
+const isFigure = (text) => isSvg(text) && Boolean(/<svg[^>]*/.exec(text)?.[0].includes(FIGURE_CLASS));
 
 /** @param {Record<string, unknown>} values */
 function parseOptions(values) {
@@ -71,15 +78,12 @@ function chooseOutput(path, { isMarkdown }, { output, step, base }) {
   return output ?? sibling(path, `.rendered${extname(path)}`);
 }
 
-/** @type {(base: string, drawn: Drawn) => string} */
-function liveAddress(base, { fence, figure, still }) {
+/** @type {(base: string, drawn: Drawn) => Promise<string>} */
+async function liveAddress(base, { fence, figure, still }) {
   const url = new URL(base.replace(/(?<!\/|\.html)$/, "/"));
-  if (figure.scenario && !still.link) throw new Error(`line ${fence.start + 1}: a comment of this story declares a name, so it has no link; begin comments with "# "`);
   if (figure.scenario) return url.href + still.link;
-  const address = new URL(figureAddress(url, figure, still.lab));
-  // The fence may name its tour by a link that has the speaker's notes.
-  if (address.hash && still.link) address.hash = still.link;
-  return address.href;
+  const text = await fenceForReaders(await loadEngine(), figure, fence.text);
+  return figureAddress(url, parseFence(text), still.lab);
 }
 
 /**
@@ -94,24 +98,26 @@ const oldText = (path) => readText(path).then(({ text }) => text, () => "");
  */
 const unlessOwn = (path, text, origin) => async () => {
   const old = await oldText(path);
+  if (!old) return NOT_OWN;
   return hasStamp(old, origin) || withoutStamp(old).trimEnd() === withoutStamp(text).trimEnd() ? undefined : NOT_OWN;
 };
 
 /**
  * The pictures of a Markdown file, and then its copy.
- * @type {(document: Document, figures: Drawn[], paths: { input: string, output: string, base?: string }) => Output[]}
+ * @type {(document: Document, figures: Drawn[], paths: { input: string, output: string, base?: string }) => Promise<Output[]>}
  */
-function markdownOutputs({ text, encode }, figures, { input, output, base }) {
+async function markdownOutputs({ text, encode }, figures, { input, output, base }) {
   const origin = basename(input);
   /** @type {Output[]} */
   const pictures = [];
-  const replacements = figures.map((drawn, index) => {
+  const replacements = [];
+  for (const [index, drawn] of figures.entries()) {
     const { svg, caption, animated } = drawn.still;
     const path = sibling(output, `-${index + 1}${animated ? PICTURE_ENDING : ".svg"}`);
     pictures.push({ path, content: stampSvg(svg, origin), objection: unlessOwn(path, svg, origin) });
     const alt = `${caption} ${decodeEntities(svg.match(/<desc>([^<]*)/)?.[1] ?? "")}`.trim();
-    return { fence: drawn.fence, paragraph: imageMarkdown(alt, basename(path), base && liveAddress(base, drawn)) };
-  });
+    replacements.push({ fence: drawn.fence, paragraph: imageMarkdown(alt, basename(path), base && (await liveAddress(base, drawn))) });
+  }
 
   const copy = replaceFences(text, replacements);
   return [...pictures, { path: output, content: encode(stampMarkdown(copy, origin)), objection: unlessOwn(output, copy, origin) }];
@@ -128,7 +134,7 @@ function pictureOutput({ svg, animated }, input, path) {
 
   async function objection() {
     const old = await oldText(path);
-    if (!old.includes(FIGURE_CLASS)) return old.startsWith(STILL_START) ? undefined : "is not an earlier output of this command";
+    if (!isFigure(old)) return old.startsWith(STILL_START) ? undefined : "is not an earlier output of this command";
     if (!animated) return "is a figure with its source, which a still SVG would lose";
     if (origin && hasStamp(old, origin)) return undefined;
 
@@ -168,12 +174,12 @@ export async function run(operands, values) {
   if (!document) return 1;
   const output = chooseOutput(path, document, options);
   if (output !== STANDARD_STREAM) refuseInputs([output], [path]);
-  const results = (await runFigures(document, options)).map((result) => withAnimationProblem(withPictureWarnings(result), document));
+  const results = (await runFigures(document, { ...options, isOwnSource: !document.isMarkdown })).map((result) => withAnimationProblem(withPictureWarnings(result), document));
   if (report(path, results, values.json) > 0) return 1;
 
   const figures = results.flatMap(({ drawn }) => drawn ?? []);
   if (document.isMarkdown) {
-    await writeOutputs(markdownOutputs(document, figures, { input: path, output, base: options.base }), [path], options.force);
+    await writeOutputs(await markdownOutputs(document, figures, { input: path, output, base: options.base }), [path], options.force);
     if (!values.json) console.log(`${output}: ${counted(figures.length, "picture")}${options.base ? "" : "; add --base URL for links to the live runs"}`);
     return 0;
   }

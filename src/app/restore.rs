@@ -114,7 +114,8 @@ impl Router {
 }
 
 impl AppState {
-    /// The open run, its branches and the runs before it. It is empty if it is too large, and `None` if there is no run to save.
+    /// The open run, its branches and the runs before it, or only the current branch if those are too large. It is empty if that
+    /// is too large as well, and `None` if there is no run to save.
     pub(super) fn snapshot(self, is_in_tour: bool) -> Option<String> {
         // A second reload before the first has been restored must not lose anything.
         if let Some(saved) = self.restoring.get_value() {
@@ -122,13 +123,18 @@ impl AppState {
         }
         let playground = self.current_run().filter(|it| !untrack(|| it.is_recording()))?;
 
-        let mut saved = playground.query(Player::save);
-        saved["is_free_play"] = (!is_in_tour && playground.query(Player::is_changed)).into();
-        if let Some(attempt) = self.attempt.get_untracked() {
-            saved["attempt"] = json!({"challenge": attempt.challenge.id, "is_replay": attempt.is_replay});
+        for save in [Player::save, Player::save_current_branch] {
+            let mut saved = playground.query(save);
+            saved["is_free_play"] = (!is_in_tour && playground.query(Player::is_changed)).into();
+            if let Some(attempt) = self.attempt.get_untracked() {
+                saved["attempt"] = json!({"challenge": attempt.challenge.id, "is_replay": attempt.is_replay});
+            }
+            let saved = saved.to_string();
+            if saved.len() <= SAVED_BYTES_MAX {
+                return Some(saved);
+            }
         }
-        let saved = saved.to_string();
-        Some(if saved.len() <= SAVED_BYTES_MAX { saved } else { String::new() })
+        Some(String::new())
     }
 
     /// Opens a [`AppState::snapshot`] whose lab is loaded.
@@ -145,7 +151,7 @@ impl AppState {
 
     /// Reloads the page at a link to the open run.
     pub fn reload(self) {
-        let link = self.current_run().and_then(|playground| playground.share_url().ok());
+        let link = self.current_run().and_then(|playground| playground.recovery_url().ok());
         location::reload(link.as_deref());
     }
 }

@@ -5,6 +5,7 @@ use formats::export::Subject;
 use lab::InputError;
 use player::Player;
 use serde_json::{Value, json};
+use session::Audience;
 use session::explanation::Explanation;
 use view::lens::LensKind;
 
@@ -29,8 +30,12 @@ impl Api for AppState {
         self.open_for_script(run.clone(), opened);
     }
 
-    fn run(&self) -> Result<Value, InputError> {
-        Ok(self.require_run()?.read(|session| session.run().to_json()))
+    fn run(&self, audience: Audience) -> Result<Value, InputError> {
+        let run = self.require_run()?.read(session::Session::run);
+        Ok(match audience {
+            Audience::Readers => run.for_readers().to_json(),
+            Audience::Author => run.to_json(),
+        })
     }
 
     fn state(&self) -> Result<Value, InputError> {

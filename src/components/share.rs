@@ -60,6 +60,8 @@ pub fn Links() -> impl IntoView {
     let run = playground.read(|session| session.run());
     let name = format!("{}-seed-{}.json", run.entry.info.id, run.seed);
     let file = run.to_json().to_string();
+    let has_script = run.entry.info.takes_script() && run.settings.source.is_some();
+    let script_note = has_script.then_some(" The link includes your whole script, with its comments.");
     let said = RwSignal::new(String::new());
     let copy_line = move |_| match run.command_line() {
         Ok(line) => clipboard::copy(&line.clone(), move |worked| {
@@ -82,7 +84,7 @@ pub fn Links() -> impl IntoView {
     view! {
         <p>
             {move || if copied.get() { "The link is copied." } else { "Copy this link." }}
-            " Whoever opens it sees this run, step for step." {only}
+            " Whoever opens it sees this run, step for step." {only} {script_note}
         </p>
         <label class="entry">
             <span>{format!("Link, {length} characters")}</span>

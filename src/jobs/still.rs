@@ -85,10 +85,14 @@ struct Figure {
     start_us: u64,
 }
 
-/// Draws the picture, and returns it with the facts of its moment as JSON. For an animated SVG, it returns the source.
+/// Draws the picture, and returns it with the facts of its moment as JSON. For an animated SVG, it returns the source, and for
+/// the text of a fence the readers' copy.
 pub fn answer(mut request: Request) -> Result<String, Problems> {
     if let Some(svg) = request.fields["svg"].as_str() {
         return Ok(json!({"source": catalog::animation::source_of(svg)?}).to_string());
+    }
+    if let Some(text) = request.fields["for_readers"].as_str() {
+        return Ok(json!({"source": scenario::fence_for_readers(text)?}).to_string());
     }
 
     let mut compiled = request.tour.as_deref().map(read_tour).transpose()?;
@@ -145,8 +149,6 @@ pub fn answer(mut request: Request) -> Result<String, Problems> {
         }
     };
 
-    // A story that has no readers' copy can still be drawn.
-    let readers_text = tour.as_deref().and_then(|text| scenario::for_readers(text).ok());
     let answer = json!({
         "svg": svg,
         "animated": is_animated,
@@ -154,7 +156,7 @@ pub fn answer(mut request: Request) -> Result<String, Problems> {
         "lab": info.id,
         "time_us": still.time_us,
         "digest": digest,
-        "link": readers_text.as_deref().map(tours::link::encode).transpose()?,
+        "link": tour.as_deref().map(scenario::link).transpose()?,
         "scenario": scenario.map(ScenarioPlan::to_json),
         "warnings": warnings,
     });

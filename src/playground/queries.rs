@@ -160,8 +160,13 @@ impl Playground {
         self.query(|player| player.playback().shown_us())
     }
 
-    /// The link to the run as it is now. Untracked.
+    /// The readers' link to the run as it is now. Untracked.
     pub fn share_url(self) -> Result<String, InputError> {
         Ok(location::base_url() + &self.query(Player::link)?)
+    }
+
+    /// The link by which the author gets the run back after a failure, with its comments. Untracked.
+    pub fn recovery_url(self) -> Result<String, InputError> {
+        Ok(location::base_url() + &self.query(|player| player.link_for(session::Audience::Author))?)
     }
 }

@@ -104,7 +104,7 @@ impl Playground {
             Output::Announce(text) => self.notices.announcement.set(text),
             Output::Note(note) => api::emit(Topic::Note, || json!(note)),
             Output::RunChanged => {
-                if let Ok(url) = self.share_url() {
+                if let Ok(url) = self.recovery_url() {
                     crash::remember_link(url);
                 }
             }

@@ -11,6 +11,8 @@ function labUrl() {
   const tour = netsplit.getTour();
   const onTour = tour && tour.standing !== "away";
   const url = new URL(onTour ? location.href : netsplit.shareUrl());
+  // The host may have passed the tour with its comments.
+  if (onTour && /^#(tour1\.|scenario=)/.test(url.hash)) url.hash = new URL(netsplit.tourUrl()).hash;
   const kept = onTour ? /^(tour|step|stage|name\..+)$/ : /^(stage|lens|speed|compare)$/;
   url.search = String(new URLSearchParams([...new URLSearchParams(location.search)].filter(([name]) => kept.test(name))));
   return url.href;

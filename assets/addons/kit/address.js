@@ -1,5 +1,8 @@
 // Links that are meant for other people.
 
+/** What a dialog says when it shares a script. `src/components/share.rs` has the same sentence. */
+export const SCRIPT_NOTE = "The link includes your whole script, with its comments.";
+
 /** Whether an address works only on this computer. @param {string} url */
 export const isLocal = (url) => /^(file:|https?:\/\/(([\w.-]+\.)?localhost|127\.[\d.]+|0\.0\.0\.0|\[::1\])([:/]|$))/i.test(url);
 

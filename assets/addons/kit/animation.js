@@ -10,7 +10,7 @@ export const PICTURE_BYTES_MAX = 4 << 20;
 const engineOf = (code) => async (request) => JSON.parse(await (await import(code.js)).ask("still", JSON.stringify(request)));
 
 /** @type {(code: Code, source: string, options: { theme?: string, width?: number }) => ReturnType<typeof drawStill>} */
-export const drawAnimation = (code, source, { theme, width }) => drawStill(engineOf(code), parseFence(source), { theme, animation: { source, width } });
+export const drawAnimation = (code, source, { theme, width }) => drawStill(engineOf(code), parseFence(source), { theme, animation: { source, isOwnSource: true, width } });
 
 /**
  * The scenario that an animated SVG carries. An error's message follows the file's name.

@@ -1,5 +1,6 @@
 // The link to the run on the stage, as a QR code large enough for a room.
 import { encode } from "uqr";
+import { SCRIPT_NOTE } from "../kit/address.js";
 import { dialog, make } from "../kit/dom.js";
 
 /** What the largest QR code holds, and the length from which a code is hard to scan from a seat. */
@@ -43,6 +44,7 @@ export function showAudienceLink(url, base = location.href.split(/[?#]/)[0]) {
       fits ? qrCode(link) : make("p", {}, `This link is too long for a QR code (${bytes} characters; ${BYTES_MAX} fit). Copy it instead.`),
       make("div", {}, field, make("button", { onclick: copy }, "Copy link")),
       fits && bytes > BYTES_DENSE && make("p", {}, "This is a long link, so the code may not scan from far away."),
+      netsplit.run().script && make("p", {}, SCRIPT_NOTE),
       LOCAL.test(link) && make("p", {}, "This link only works on this computer. Set “audience” in the talk file to a public copy of netsplit."),
       status,
     ),

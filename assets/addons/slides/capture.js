@@ -143,11 +143,12 @@ function namesInAddress(api) {
 
 /**
  * @param {Talk} talk
- * @param {{ theme: string, base: string, hasNotes: boolean, signal: AbortSignal, onProgress: (done: number, count: number) => void }} options
- *   `base` is the address that links lead to. The caller aborts `signal` to cancel, and when it is done.
+ * @param {{ theme: string, base: string, hasNotes: boolean, signal: AbortSignal, onProgress: (done: number, count: number) => void, onScript: () => void }} options
+ *   `base` is the address that links lead to. The caller aborts `signal` to cancel, and when it is done. `onScript` is called
+ *   for a part whose link includes a script.
  * @returns {AsyncGenerator<Slide>}
  */
-export async function* captureSlides(talk, { theme, base, hasNotes, signal, onProgress }) {
+export async function* captureSlides(talk, { theme, base, hasNotes, signal, onProgress, onScript }) {
   const view = await openCopy([["lab", netsplit.getState().lab], ["theme", theme], ...namesInAddress(netsplit)], signal);
   const api = view.netsplit;
   await document.fonts.ready;
@@ -162,6 +163,7 @@ export async function* captureSlides(talk, { theme, base, hasNotes, signal, onPr
   let done = 0;
   for (const [partIndex, part] of talk.parts.entries()) {
     const { title, steps } = await showPart(api, part, 0);
+    if (api.run().script) onScript();
     for (const [index, step] of steps.entries()) {
       signal.throwIfAborted();
       onProgress(done++, count);

@@ -389,7 +389,7 @@ pub fn of(destination: Destination, query: &[(String, String)]) -> String {
         Destination::ScenarioEditor => with_display_params(Some(format!("lab={DEFAULT_LAB}&make=last")), query),
         Destination::Sites => with_display_params(Some(format!("lab={DEFAULT_LAB}&sites=1")), query),
         Destination::Scenario(text) => {
-            let fragment = tours::link::encode(text).unwrap_or_default();
+            let fragment = tours::link::encode_verbatim(text).unwrap_or_default();
             format!("./{}{fragment}", with_display_params(None, query))
         }
     }

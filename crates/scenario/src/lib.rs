@@ -81,6 +81,24 @@ pub fn for_readers(text: &str) -> Result<String, TourError> {
     }
 }
 
+/// Like [`for_readers`], for the text of a `netsplit` fence: a scenario, or TOML that may link to a run or a tour.
+///
+/// # Errors
+///
+/// Fails if the text cannot be split into its lines or fields, or has a damaged link.
+pub fn fence_for_readers(text: &str) -> Result<String, TourError> {
+    if is_scenario(text) { for_readers(text) } else { tours::fence_for_readers(text, for_readers) }
+}
+
+/// Encodes the [readers' copy](for_readers) of a scenario or a tour as a `#tour1.…` fragment.
+///
+/// # Errors
+///
+/// Fails if the text has no such copy, or is too large.
+pub fn link(text: &str) -> Result<String, TourError> {
+    tours::link::encode_verbatim(&for_readers(text)?)
+}
+
 /// Makes a compiled scenario's picture a sequence diagram, as `show sequence` does.
 ///
 /// # Errors

@@ -60,7 +60,7 @@ impl Statistics {
             *histogram.entry(sample.value.unwrap_or(0)).or_default() += 1;
             violations += u64::from(sample.violated);
         }
-        let mut run = run.to_json();
+        let mut run = run.for_readers().to_json();
         if let Some(fields) = run.as_object_mut() {
             fields.shift_remove("seed");
         }
@@ -141,6 +141,11 @@ impl Statistics {
         }
         let violations = fields.whole("violations", shard.count())?.ok_or_else(|| wrong("violations"))?;
         let time_us = fields.whole("time_us", u64::MAX)?.ok_or_else(|| wrong("time_us"))?;
-        Ok(Self { metric, shard, histogram, violations, run: fields.need("run")?.clone(), time_us })
+        let mut run = fields.need("run")?.clone();
+        // A system's comments do not tell two sweeps apart.
+        if let Some(Value::String(system)) = run.get_mut("system") {
+            *system = session::readers::system_for_readers(system).into_owned();
+        }
+        Ok(Self { metric, shard, histogram, violations, run, time_us })
     }
 }

@@ -21,6 +21,7 @@ pub mod moment;
 mod operation;
 pub mod picture;
 mod positions;
+pub mod readers;
 pub mod retime;
 pub mod run;
 pub mod sequence;
@@ -30,10 +31,12 @@ pub mod sorting;
 pub mod space_time;
 pub mod story_log;
 mod system;
+pub mod toml_text;
 
 pub use catalog::{Catalog, Code, Family, LabListing, Lazy, LoadError, Loading, TourEntry, TourText};
 pub use contrast::Contrast;
 pub use diagram_sheet::{SequenceCode, SpaceTimeCode};
+pub use readers::Audience;
 pub use run::{ENGINE_VERSION, End, FORMAT_VERSION, Run};
 #[cfg(not(target_family = "wasm"))]
 pub use session::diff;

@@ -1,5 +1,7 @@
 //! Run links: `#v1.` followed by raw-deflated JSON in unpadded base64url. Any input that takes a
-//! run as text accepts either a link or JSON.
+//! run as text accepts either a link or JSON. A link is for [readers](crate::readers), unless its caller asks for the author's.
+
+use std::borrow::Cow;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -9,6 +11,7 @@ use serde_json::{Value, json};
 
 use crate::catalog::{Catalog, LabListing};
 use crate::migration::StoredFormat;
+use crate::readers::{Audience, system_for_readers};
 use crate::run::{Run, format_of};
 use lab::input::error::{InputError, Quoted};
 use lab::input::json::{self, Fields, parse};
@@ -55,9 +58,43 @@ fn clean(payload: &str) -> String {
         .collect()
 }
 
-/// Encodes a run as a `#v1.…` fragment. Fails if its JSON exceeds [`INFLATED_MAX`], because no
+/// Encodes a run for readers as a `#v1.…` fragment. Fails if its JSON exceeds [`INFLATED_MAX`], because no
 /// decoder would accept the link.
 pub fn encode(run: &Run) -> Result<String, InputError> {
+    encode_for(Audience::Readers, run, None)
+}
+
+/// Like [`encode`], for any audience, and with the earlier system of a comparison.
+pub fn encode_for(audience: Audience, run: &Run, earlier_system: Option<&str>) -> Result<String, InputError> {
+    let (run, earlier_system) = match audience {
+        Audience::Readers => (run.for_readers(), earlier_system.map(system_for_readers)),
+        Audience::Author => (Cow::Borrowed(run), earlier_system.map(Cow::Borrowed)),
+    };
+    Ok(encode_run(&run)? + &earlier_system.as_deref().map(encode_earlier_system).unwrap_or_default())
+}
+
+/// Returns an existing link without the comments of its systems. The run keeps its format, and its lab need not be loaded.
+pub fn for_readers(link: &str) -> Result<String, InputError> {
+    let Some((page, fragment)) = link.split_once("#v1.") else { return Ok(link.to_owned()) };
+    let (run_part, earlier_part) = fragment.rsplit_once(BEFORE).map_or((fragment, None), |(run, it)| (run, Some(it)));
+
+    let mut data = data_of(link)?;
+    let mut copy = format!("{page}#{PREFIX}");
+    if let Some(Cow::Owned(system)) = data["system"].as_str().map(system_for_readers) {
+        data["system"] = system.into();
+        copy += &deflate(data.to_string().as_bytes());
+    } else {
+        copy += run_part;
+    }
+
+    if let Some(payload) = earlier_part {
+        let bytes = inflate(payload, INFLATED_MAX).map_err(|problem| InputError::new("link", problem))?;
+        copy += &encode_earlier_system(&system_for_readers(&String::from_utf8_lossy(&bytes)));
+    }
+    Ok(copy)
+}
+
+fn encode_run(run: &Run) -> Result<String, InputError> {
     let json = run.to_json_text();
     if json.len() > INFLATED_MAX {
         let problem = format!(
@@ -72,12 +109,11 @@ pub fn encode(run: &Run) -> Result<String, InputError> {
 }
 
 /// Encodes the earlier system of a comparison as the end of a fragment. A query would send it to the server.
-#[must_use]
-pub fn encode_earlier_system(text: &str) -> String {
+fn encode_earlier_system(text: &str) -> String {
     format!("{BEFORE}{}", deflate(text.as_bytes()))
 }
 
-/// Returns the part of a link that [`encode_earlier_system`] wrote, for [`Contrast::parse`](crate::Contrast::parse).
+/// Returns the part of a link that has the earlier system, for [`Contrast::parse`](crate::Contrast::parse).
 #[must_use]
 pub fn earlier_system(link: &str) -> Option<String> {
     let part = &link[link.rfind(BEFORE)?..];

@@ -31,7 +31,7 @@ pub use error::TourError;
 pub use moves::command_to_json;
 pub use plan::{Plan, ScenarioPlan, ScenarioStep, StepPlan};
 pub use player::{Player, Progress, Scene, StepKind, StepStatus};
-pub use readers::for_readers;
+pub use readers::{fence_for_readers, for_readers};
 
 use render::layout::gesture_hint::GestureHint;
 use render::layout::reveal::Reveal;

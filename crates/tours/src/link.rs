@@ -17,8 +17,8 @@ pub fn looks_like_tour(fragment: &str) -> bool {
         || version.is_some_and(|(version, _)| !version.is_empty() && version.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-/// Encodes a tour's text as a `#tour1.…` fragment.
-pub fn encode(text: &str) -> Result<String, TourError> {
+/// Encodes a tour's text as a `#tour1.…` fragment, with its notes and comments. For readers, use `scenario::link`.
+pub fn encode_verbatim(text: &str) -> Result<String, TourError> {
     check_size(text)?;
     Ok(format!("#{PREFIX}{}", deflate(text.as_bytes())))
 }
@@ -62,7 +62,7 @@ mod tests {
 
     #[test]
     fn round_trips_and_reports_damaged_links() {
-        let fragment = encode("title = \"ä\"").unwrap();
+        let fragment = encode_verbatim("title = \"ä\"").unwrap();
         assert!(looks_like_tour(&fragment) && looks_like_tour(&fragment[1..]));
         assert!(looks_like_tour("#tour2.x") && !looks_like_tour("#v1.x") && !looks_like_tour("#tour.x"));
         assert_eq!(decode(&fragment).unwrap(), "title = \"ä\"");
@@ -76,6 +76,6 @@ mod tests {
         let bomb = deflate(&vec![b'#'; BYTES_MAX + 1]);
         assert!(problem(&format!("#tour1.{bomb}")).contains("more than 256 KiB"));
         assert!(problem(&format!("#tour1.{}", deflate(&[0xff]))).contains("UTF-8"));
-        assert!(encode(&"#".repeat(BYTES_MAX + 1)).is_err());
+        assert!(encode_verbatim(&"#".repeat(BYTES_MAX + 1)).is_err());
     }
 }

@@ -1,23 +1,18 @@
-//! Makes the readers' copy of a tour: its text without the speaker's notes and without comments.
+//! Makes the readers' copy of a tour or a TOML fence: its text without the speaker's notes and without comments.
 
+use std::borrow::Cow;
 use std::ops::Range;
 
+use lab::InputError;
+use session::readers::system_for_readers;
+use session::toml_text::{TextEdit, apply, comment_removals, span_of, tokens_of};
 use toml::de::{DeTable, DeValue};
 use toml_parser::lexer::{Token, TokenKind};
 
-use crate::{TourError, source};
+use crate::{TourError, link, source};
 
-/// A part of a text, and what takes its place.
-struct Edit {
-    span: Range<usize>,
-    replacement: String,
-}
-
-impl Edit {
-    const fn removal(span: Range<usize>) -> Self {
-        Self { span, replacement: String::new() }
-    }
-}
+/// Makes the readers' copy of a tour or a scenario. Only the crate `scenario` can read both.
+type CopyTour = fn(&str) -> Result<String, TourError>;
 
 /// Removes each step's `notes` and all comments, also those within a `system`. The rest stays as it was written.
 ///
@@ -27,7 +22,7 @@ impl Edit {
 pub fn for_readers(text: &str) -> Result<String, TourError> {
     let document = source::document(text)?;
     let tokens = tokens_of(text);
-    let mut edits = comments(&tokens);
+    let mut edits = comment_removals(&tokens);
     edits.extend(system_without_comments(&document));
 
     let steps = document.get("step").and_then(|steps| steps.get_ref().as_array());
@@ -36,40 +31,63 @@ pub fn for_readers(text: &str) -> Result<String, TourError> {
         edits.extend(system_without_comments(step));
         if let Some((key, value)) = step.get_key_value("notes") {
             let pair = key.span().start..value.span().end;
-            edits.extend(comma_beside(&pair, &tokens).map(Edit::removal));
-            edits.push(Edit::removal(pair));
+            edits.extend(comma_beside(&pair, &tokens).map(TextEdit::removal));
+            edits.push(TextEdit::removal(pair));
         }
     }
     Ok(apply(text, edits))
 }
 
-fn tokens_of(text: &str) -> Vec<Token> {
-    toml_parser::Source::new(text).lex().collect()
+/// Removes all comments of a TOML fence: its own, those of its `system`, and those within the links of `run` and `tour`.
+///
+/// # Errors
+///
+/// Fails if the text is not TOML, or has a damaged link.
+pub fn fence_for_readers(text: &str, copy_tour: CopyTour) -> Result<String, TourError> {
+    let document = source::document(text)?;
+    let mut edits = comment_removals(&tokens_of(text));
+    edits.extend(system_without_comments(&document));
+
+    for (key, value) in &document {
+        let Some(address) = value.get_ref().as_str() else { continue };
+        let copy = match key.get_ref().as_ref() {
+            "run" => session::link::for_readers(address),
+            "tour" => tour_address_for_readers(address, copy_tour),
+            _ => continue,
+        };
+        let copy = copy.map_err(|error| TourError::whole(error.to_string()))?;
+        if copy != address {
+            edits.push(TextEdit { span: value.span(), replacement: quoted(&copy) });
+        }
+    }
+    Ok(apply(text, edits))
 }
 
-fn span_of(token: &Token) -> Range<usize> {
-    token.span().start()..token.span().end()
-}
-
-fn comments(tokens: &[Token]) -> Vec<Edit> {
-    let comments = tokens.iter().filter(|token| token.kind() == TokenKind::Comment);
-    comments.map(|token| Edit::removal(span_of(token))).collect()
+/// An id or a path stays as it is.
+fn tour_address_for_readers(address: &str, copy_tour: CopyTour) -> Result<String, InputError> {
+    if let Some((page, fragment)) = address.split_once('#')
+        && link::looks_like_tour(fragment)
+    {
+        let text = link::decode(address)?;
+        let copy = copy_tour(&text).map_err(|error| error.as_input())?;
+        if copy != text {
+            return Ok(page.to_owned() + &link::encode_verbatim(&copy).map_err(|error| error.as_input())?);
+        }
+    }
+    Ok(address.to_owned())
 }
 
 /// A system is TOML within a string, and has comments of its own.
-fn system_without_comments(table: &DeTable<'_>) -> Option<Edit> {
+fn system_without_comments(table: &DeTable<'_>) -> Option<TextEdit> {
     let value = table.get("system")?;
-    let system = value.get_ref().as_str()?;
-    let edits = comments(&tokens_of(system));
-    if edits.is_empty() {
-        return None;
-    }
+    let Cow::Owned(system) = system_for_readers(value.get_ref().as_str()?) else { return None };
+    let replacement = if system.contains("'''") { quoted(&system) } else { format!("'''\n{system}'''") };
+    Some(TextEdit { span: value.span(), replacement })
+}
 
-    let system = apply(system, edits);
-    // A string in JSON is also one in TOML.
-    let replacement =
-        if system.contains("'''") { serde_json::Value::from(system).to_string() } else { format!("'''\n{system}'''") };
-    Some(Edit { span: value.span(), replacement })
+/// A string in JSON is also one in TOML.
+fn quoted(text: &str) -> String {
+    serde_json::Value::from(text).to_string()
 }
 
 /// The comma that goes with a pair in an inline table: the one after it, or else the one before it.
@@ -79,30 +97,6 @@ fn comma_beside(pair: &Range<usize>, tokens: &[Token]) -> Option<Range<usize>> {
     let after = tokens.iter().filter(is_syntax).find(|token| token.span().start() >= pair.end);
     let before = tokens.iter().filter(is_syntax).rfind(|token| token.span().end() <= pair.start);
     [after, before].into_iter().flatten().find(|token| token.kind() == TokenKind::Comma).map(span_of)
-}
-
-/// Applies edits that do not overlap. A removal takes the spaces before it along, and its line if nothing else is left there.
-fn apply(text: &str, mut edits: Vec<Edit>) -> String {
-    edits.sort_unstable_by_key(|edit| edit.span.start);
-    let mut out = String::new();
-    let mut copied = 0;
-    for Edit { span, replacement } in edits {
-        out.push_str(&text[copied..span.start]);
-        copied = span.end;
-        if !replacement.is_empty() {
-            out.push_str(&replacement);
-            continue;
-        }
-
-        out.truncate(out.trim_end_matches([' ', '\t']).len());
-        let rest = text[copied..].trim_start_matches([' ', '\t', '\r']);
-        if (out.is_empty() || out.ends_with('\n'))
-            && let Some(next_line) = rest.strip_prefix('\n')
-        {
-            copied = text.len() - next_line.len();
-        }
-    }
-    out + &text[copied..]
 }
 
 #[cfg(test)]

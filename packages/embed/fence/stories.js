@@ -55,7 +55,8 @@ function pictureAddress(text, fallback) {
 async function fetchDrawn(lab, text, address) {
   try {
     const animation = await downloads.take(lab, () => downloadAnimation(address));
-    if (pictureName(animation.metadata.source) !== pictureName(text)) throw new Error("it shows another fence");
+    const { source, picture_name = pictureName(source) } = animation.metadata;
+    if (picture_name !== pictureName(text)) throw new Error("it shows another fence");
     return animation;
   } catch (error) {
     const reason = /** @type {Error} */ (error).message;

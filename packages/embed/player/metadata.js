@@ -9,6 +9,7 @@
  * @property {number} [engine]
  * @property {string} version
  * @property {string} source
+ * @property {string} [picture_name]
  * @property {string} lab
  * @property {string} digest
  * @property {"auto" | "light" | "dark"} theme
@@ -79,6 +80,7 @@ const checkFields = object({
   engine: optional(number(1, Number.MAX_SAFE_INTEGER)),
   version: text,
   source: text,
+  picture_name: optional(text),
   lab: text,
   digest: text,
   theme: expecting("auto, light or dark", (value) => ["auto", "light", "dark"].includes(value)),

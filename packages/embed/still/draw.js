@@ -1,4 +1,6 @@
 // Turns a parsed fence into requests for `src/jobs/still.rs`. Errors start with their field, as those of a live figure do.
+import { pictureName } from "../fence/picture-name.js";
+import { normalize } from "../fence/source.js";
 import { parseActions, parseCommands } from "../fence/timing.js";
 
 /** @typedef {ReturnType<typeof import("../fence/parse.js").parseFence>} Figure */
@@ -23,7 +25,13 @@ import { parseActions, parseCommands } from "../fence/timing.js";
  * @property {number} [width] The width in pixels for which a scenario's still is laid out.
  * @property {boolean} [opening] Draws the first moment without a caption, in place of the result, unless a scenario has `still here`.
  * @property {string} [text] The contents of the figure's `tourFile`.
- * @property {{ source: string, width?: number }} [animation] Asks for an animation, which carries `source`, the fence's text.
+ * @property {AnimationOptions} [animation] Asks for an animation.
+ */
+/**
+ * @typedef {object} AnimationOptions
+ * @property {string} source The fence's text. The animation carries it without its comments and notes.
+ * @property {boolean} [isOwnSource] Keeps them, for a figure that stands in for its author's text.
+ * @property {number} [width]
  */
 
 /**
@@ -37,6 +45,18 @@ export const tourFile = ({ attributes: { tour = "" } }) => (/^[^#]*\.[^#]*$/.tes
  * @param {Figure} figure
  */
 export const fragmentOf = ({ attributes: { tour, run } }) => (tour ?? run)?.match(/#.*/)?.[0] ?? "";
+
+/**
+ * A fence's text as the wasm can parse it. A TOML fence may have typographic quotes, which only the script accepts.
+ * @type {(figure: Figure, text: string) => string}
+ */
+const strictText = ({ scenario }, text) => (scenario ? text : normalize(text));
+
+/** @type {(figure: Figure, animation: AnimationOptions) => object} */
+function animationFields(figure, { source, isOwnSource, ...layout }) {
+  if (isOwnSource) return { ...layout, source, is_own_source: true };
+  return { ...layout, source: strictText(figure, source), picture_name: pictureName(source) };
+}
 
 /** @type {(figure: Figure, options: Options) => object} */
 function requestFor(figure, { theme = figure.attributes.theme, step = Number(figure.query.step) || undefined, size, width, opening, text, animation }) {
@@ -57,7 +77,7 @@ function requestFor(figure, { theme = figure.attributes.theme, step = Number(fig
     size,
     width,
     opening,
-    ...(animation && { animate: true, ...animation, until_us, loop, guide: hasOwnWords }),
+    ...(animation && { animate: true, ...animationFields(figure, animation), until_us, loop, guide: hasOwnWords }),
   };
 }
 
@@ -82,5 +102,14 @@ export const isSvg = (text) => /^\s*<(\?|!--|(!DOCTYPE\s+)?([^\s/>]+:)?svg[\s/>]
  */
 export async function readSource(engine, svg) {
   const answer = /** @type {unknown} */ (await engine({ svg }));
+  return /** @type {{ source: string }} */ (answer).source;
+}
+
+/**
+ * The text of a figure's fence without comments and notes, also within its system and its links.
+ * @type {(engine: Engine, figure: Figure, text: string) => Promise<string>}
+ */
+export async function fenceForReaders(engine, figure, text) {
+  const answer = /** @type {unknown} */ (await engine({ for_readers: strictText(figure, text) }));
   return /** @type {{ source: string }} */ (answer).source;
 }

@@ -47,9 +47,8 @@ impl api::TourApi for Tours {
             (TourCall::Link { .. } | TourCall::GoTo(_), None) => Err(InputError::new("", "no tour is open")),
             (TourCall::Link { has_notes }, Some(_)) => {
                 let text = self.text.get_value();
-                let text = if has_notes { Ok(text) } else { scenario::for_readers(&text) };
-                let link = text.and_then(|text| link::encode(&text)).map_err(|error| error.as_input())?;
-                Ok((location::base_url() + &link).into())
+                let link = if has_notes { link::encode_verbatim(&text) } else { scenario::link(&text) };
+                Ok((location::base_url() + &link.map_err(|error| error.as_input())?).into())
             }
             (TourCall::GoTo(step), Some(count)) if step < count => Ok(self.try_send(TourEvent::Enter(step)).into()),
             (TourCall::GoTo(step), Some(count)) => {

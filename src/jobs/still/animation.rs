@@ -1,6 +1,6 @@
 //! Draws a figure as an animated SVG.
 
-use catalog::animation::{self, Animation, Options, Storyboard};
+use catalog::animation::{self, Animation, Options, Source, Storyboard};
 use catalog::still::Still;
 use lab::InputError;
 use tours::figure::FigureSpec;
@@ -21,7 +21,13 @@ pub fn draw(
 
     let theme = options.theme.map(|name| if name == "dark" { Theme::Dark } else { Theme::Light });
     let options = Options { theme, width: fields["width"].as_u64(), height: None, view: options.picture };
-    animation::draw(&storyboard, fields["source"].as_str().unwrap_or_default(), options).map(Some)
+    let text = fields["source"].as_str().unwrap_or_default();
+    let source = if fields["is_own_source"] == true {
+        Source::Own(text)
+    } else {
+        Source::Fence { text, picture_name: fields["picture_name"].as_str() }
+    };
+    animation::draw(&storyboard, source, options).map(Some)
 }
 
 fn storyboard(

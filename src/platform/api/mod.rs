@@ -13,6 +13,7 @@ use js_sys::{Error, Function, Promise, Reflect};
 use lab::InputError;
 use lab::input::json::Fields;
 use serde_json::Value;
+use session::Audience;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 
@@ -28,7 +29,7 @@ pub trait Api: Clone + 'static {
     /// Opens a run from JSON or a link. Calls `opened` with the result, now or later.
     fn load(&self, run: &Value, opened: impl Fn(Result<(), InputError>) + Clone + 'static);
     /// The run.
-    fn run(&self) -> Result<Value, InputError>;
+    fn run(&self, audience: Audience) -> Result<Value, InputError>;
     /// The state.
     fn state(&self) -> Result<Value, InputError>;
     /// Plays.
@@ -126,7 +127,13 @@ pub fn install(api: impl Api, tours: impl TourApi) {
             from_js(run, "run").map(|run| api.load(&run, opened))
         }))),
     );
-    method("run", own!(api => answer_or_throw(move || api.run().map(|run| to_js(&run)))));
+    method(
+        "run",
+        own!(api => answer_to(move |options| {
+            let audience = if read_flag(&options, "comments", true)? { Audience::Author } else { Audience::Readers };
+            api.run(audience).map(|run| to_js(&run))
+        })),
+    );
     method("getState", own!(api => answer_or_throw(move || api.state().map(|state| to_js(&state)))));
     method("play", own!(api => act(move || if tours.play_scenario() { Ok(()) } else { api.play() })));
     method("pause", own!(api => act(move || api.pause())));
@@ -177,7 +184,7 @@ pub fn install(api: impl Api, tours: impl TourApi) {
     method(
         "tourUrl",
         answer_to(move |options| {
-            let has_notes = asks_for_notes(&options).map_err(|error| placed(error, "options"))?;
+            let has_notes = read_flag(&options, "notes", false)?;
             tours.call(TourCall::Link { has_notes }).map(|link| to_js(&link))
         }),
     );
@@ -197,16 +204,19 @@ pub fn install(api: impl Api, tours: impl TourApi) {
     method("on", events::subscribe_method());
 }
 
-/// Reads the options of `tourUrl`.
-fn asks_for_notes(options: &JsValue) -> Result<bool, InputError> {
+/// Reads the options of a method that has only this one.
+fn read_flag(options: &JsValue, name: &'static str, default: bool) -> Result<bool, InputError> {
     if options.is_undefined() || options.is_null() {
-        return Ok(false);
+        return Ok(default);
     }
-    let options = from_js(options, "options")?;
-    let mut fields = Fields::of(&options, "options")?;
-    let has_notes = fields.flag("notes", false)?;
-    fields.finish()?;
-    Ok(has_notes)
+    let read = || {
+        let options = from_js(options, "options")?;
+        let mut fields = Fields::of(&options, "options")?;
+        let flag = fields.flag(name, default)?;
+        fields.finish()?;
+        Ok(flag)
+    };
+    read().map_err(|error| placed(error, "options"))
 }
 
 /// Installs `window.netsplitFigure`.

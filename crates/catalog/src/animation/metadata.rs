@@ -21,15 +21,46 @@ pub const FORMAT_VERSION: u64 = 2;
 /// The error in a simulated time that is interpolated from `moments`, as a share of the mean time between two frames.
 const MOMENT_TOLERANCE: f64 = 0.05;
 
+/// The text that an animation was drawn from, and carries.
+#[derive(Clone, Copy, Debug)]
+pub enum Source<'a> {
+    /// The figure is its own source, which its author may edit later. It keeps the comments.
+    Own(&'a str),
+    /// The author keeps the text elsewhere, so the figure carries the readers' copy.
+    Fence {
+        text: &'a str,
+        /// The file name by which a page finds the fence's picture. It is a hash of the text with its comments.
+        picture_name: Option<&'a str>,
+    },
+}
+
+/// A text is for readers, unless the caller says that it is the figure's own.
+impl<'a> From<&'a str> for Source<'a> {
+    fn from(text: &'a str) -> Self {
+        Self::Fence { text, picture_name: None }
+    }
+}
+
+impl Source<'_> {
+    fn carried_text(self) -> Result<String, InputError> {
+        let text = match self {
+            Self::Own(text) => text.to_owned(),
+            Self::Fence { text, .. } => scenario::fence_for_readers(text).map_err(|error| error.as_input())?,
+        };
+        // The file's bytes do not depend on the editor that saved its source.
+        Ok(text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n"))
+    }
+}
+
 /// The metadata as JSON.
 pub fn write(
     storyboard: &Storyboard,
     recording: &Recording,
     document: &Document,
     panel: Option<Size>,
-    source: &str,
+    source: Source<'_>,
     theme: Option<Theme>,
-) -> String {
+) -> Result<String, InputError> {
     let mut steps = Vec::new();
     let mut first_frame = 0;
     let mut still_frame = 0;
@@ -62,8 +93,7 @@ pub fn write(
         "format": FORMAT_VERSION,
         "engine": session::ENGINE_VERSION,
         "version": env!("CARGO_PKG_VERSION"),
-        // The file's bytes do not depend on the editor that saved its source.
-        "source": source.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n"),
+        "source": source.carried_text()?,
         "lab": storyboard.still.run.entry.info.id,
         "digest": recording.digests.last(),
         "theme": theme.map_or("auto", Theme::name),
@@ -80,7 +110,10 @@ pub fn write(
     if let Some(Size { width, height }) = panel {
         metadata["panels"] = json!({"count": storyboard.panels.len(), "width": width as u32, "height": height as u32});
     }
-    escape_for_formatters(&metadata.to_string())
+    if let Source::Fence { picture_name: Some(name), .. } = source {
+        metadata["picture_name"] = name.into();
+    }
+    Ok(escape_for_formatters(&metadata.to_string()))
 }
 
 /// Escapes the characters of compact JSON that a formatter of XML may change. It may collapse white space, and put spaces around

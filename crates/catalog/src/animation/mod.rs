@@ -30,7 +30,7 @@ pub use render::output::animation::FRAME_MS;
 pub(crate) use sizing::roomy_size;
 use view::{Picture, Theme};
 
-pub use metadata::{FORMAT_VERSION, is_svg, source_of};
+pub use metadata::{FORMAT_VERSION, Source, is_svg, source_of};
 pub use panels::StillSheet;
 pub use recording::REFRESH_FRAMES;
 use recording::Recording;
@@ -72,12 +72,16 @@ pub struct Animation {
     pub warnings: Vec<String>,
 }
 
-/// Draws a story. `source` is the text that it was compiled from.
+/// Draws a story. `source` is the text that it was compiled from. The file has no comments unless that is a [`Source::Own`].
 ///
 /// # Errors
 ///
 /// Fails if the width is out of range, or if the story is too long or too busy.
-pub fn draw(storyboard: &Storyboard, source: &str, options: Options) -> Result<Animation, InputError> {
+pub fn draw<'a>(
+    storyboard: &Storyboard,
+    source: impl Into<Source<'a>>,
+    options: Options,
+) -> Result<Animation, InputError> {
     check_width(options.width)?;
     check_duration(storyboard.shots.iter().map(Shot::frame_count).sum())?;
 
@@ -103,7 +107,8 @@ pub fn draw(storyboard: &Storyboard, source: &str, options: Options) -> Result<A
         [&recording.picture, &captions.motion],
         panels.as_ref(),
     );
-    let metadata = metadata::write(storyboard, &recording, &document, panels.map(|it| it.cell), source, options.theme);
+    let panel_size = panels.map(|it| it.cell);
+    let metadata = metadata::write(storyboard, &recording, &document, panel_size, source.into(), options.theme)?;
     let zoom = if options.width.is_some() || width > WIDTH { 1.0 } else { ZOOM };
     let svg = document.svg(options.theme, zoom, &storyboard.title, &recording.description, &metadata);
     if svg.len() > BYTES_MAX {

@@ -15,7 +15,7 @@ use crate::decoders::{corpus, effort, one_line};
 
 /// Whether the tour is accepted. If so, each of its steps opens.
 fn tour(text: &str) -> bool {
-    if let Ok(packed) = link::encode(text) {
+    if let Ok(packed) = link::encode_verbatim(text) {
         assert_eq!(link::decode(&packed).unwrap(), text);
     }
     let player = scenario::read_tour(catalog::catalog(), text).and_then(Player::new);
@@ -143,7 +143,7 @@ proptest! {
     }
 
     #[test]
-    fn a_damaged_tour_link_plays_or_is_refused(text in damaged(good("tours").iter().map(|text| link::encode(text).unwrap()).collect())) {
+    fn a_damaged_tour_link_plays_or_is_refused(text in damaged(good("tours").iter().map(|text| link::encode_verbatim(text).unwrap()).collect())) {
         if let Ok(text) = link::decode(&text).inspect_err(one_line) {
             tour(&text);
         }

@@ -119,7 +119,7 @@ fn a_system_without_a_format_has_the_defaults_of_its_tour() {
 fn the_earlier_system_of_a_comparison_has_the_defaults_of_its_link() {
     for (format, takes) in [(4, "request"), (9, "1ms")] {
         let run = link::deflate(system_run(format, SYSTEM).to_string().as_bytes());
-        let fragment = format!("#v1.{run}{}", link::encode_earlier_system(SYSTEM));
+        let fragment = format!("#v1.{run}.before.{}", link::deflate(SYSTEM.as_bytes()));
 
         let first = link::decode(catalog::catalog(), &fragment).unwrap();
         let contrast = Contrast::parse(&link::earlier_system(&fragment).unwrap(), first.entry.info).unwrap();

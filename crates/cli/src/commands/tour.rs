@@ -89,8 +89,8 @@ pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
     diagnostics.report(policy.or_strict(args.strict))?;
 
     if args.link {
-        let linked = if args.notes { text.clone() } else { scenario::for_readers(&text).map_err(wrong)? };
-        writeln!(out, "{}", link::encode(&linked).map_err(wrong)?)?;
+        let link = if args.notes { link::encode_verbatim(&text) } else { scenario::link(&text) };
+        writeln!(out, "{}", link.map_err(wrong)?)?;
     }
     if args.text {
         out.write_all(text.as_bytes())?;

@@ -22,6 +22,7 @@ mod open;
 mod png;
 #[cfg(unix)]
 mod programs;
+mod readers;
 mod released;
 mod ring;
 mod scripts;

@@ -80,6 +80,10 @@ impl Player {
     pub(super) fn restore(&mut self, saved: &Value) -> Result<(), InputError> {
         self.resume(Session::of_kept(self.catalog, &saved["open"])?);
         self.history = History::from_json(self.catalog, &saved["before"]);
+        if saved["is_partial"] == true {
+            let remark = "Only the current branch is back. The other branches and earlier runs were too large to keep.";
+            self.outputs.push(Output::Notice(remark.to_owned()));
+        }
         saved["earlier_system"].as_str().map_or(Ok(()), |earlier| self.compare(self.system_contrast(earlier)?))
     }
 

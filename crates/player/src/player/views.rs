@@ -4,7 +4,7 @@ use lab::InputError;
 use render::{Rect, Viewport};
 use serde_json::{Value, json};
 use session::explanation::Explanation;
-use session::{Catalog, link};
+use session::{Audience, Catalog, link};
 use view::{Stage, Theme};
 
 use super::Player;
@@ -136,12 +136,26 @@ impl Player {
         json!({"open": self.first.session.to_kept(), "before": self.history.to_json(), "earlier_system": self.earlier_system()})
     }
 
+    /// Like [`Player::save`], without the other branches and the earlier runs. Restoring it tells the user so.
+    pub fn save_current_branch(&self) -> Value {
+        let mut saved = self.save();
+        saved["open"] = self.first.session.current_branch_to_kept();
+        saved["before"] = json!([]);
+        saved["is_partial"] = true.into();
+        saved
+    }
+
     fn earlier_system(&self) -> Option<&str> {
         self.comparison()?.contrast.system()
     }
 
-    /// The query and the fragment of a link to the run. Fails for a recording, and for a run that is too large.
+    /// The query and the fragment of a link for readers. Fails for a recording, and for a run that is too large.
     pub fn link(&self) -> Result<String, InputError> {
+        self.link_for(Audience::Readers)
+    }
+
+    /// Like [`Player::link`], for any audience.
+    pub fn link_for(&self, audience: Audience) -> Result<String, InputError> {
         let mut run = self.first.session.run();
         if run.is_recording() {
             return Err(InputError::new("", "a recording has no link; share the folder of the test"));
@@ -155,8 +169,7 @@ impl Player {
             }
             run = session.run();
         }
-        let fragment =
-            link::encode(&run)? + &self.earlier_system().map(link::encode_earlier_system).unwrap_or_default();
+        let fragment = link::encode_for(audience, &run, self.earlier_system())?;
         Ok(match self.comparison().map(|comparison| &comparison.contrast.text) {
             Some(text) if !text.is_empty() => format!("?compare={text}{fragment}"),
             _ => fragment,

@@ -5,7 +5,7 @@ use netsplit_player::actions::{NodeAction, NodeMenu, node_name};
 use netsplit_player::{Event, Side};
 use render::Viewport;
 use serde_json::json;
-use session::link;
+use session::{Audience, link};
 use view::Theme;
 use view::geometry::Point;
 use view::lens::system;
@@ -119,6 +119,25 @@ fn a_comparison_of_systems_survives_a_link_and_a_reload() {
         assert_eq!(other.send(event).player.comparison().unwrap().contrast.system(), Some(SYSTEM));
     }
     assert!(page.error_of(Event::CompareWith(compare[..20].into())).contains("is damaged"));
+}
+
+#[test]
+fn only_the_authors_link_and_saved_run_have_the_comments_of_both_systems() {
+    let commented = [format!("{SYSTEM}takes = '1ms' # Acme\n"), format!("# Acme\n{SYSTEM}")];
+    let mut page = open(&commented[0]);
+    page.send(Event::CompareSystem(commented[1].clone()));
+    let systems_of = |page: &Page| {
+        let earlier = page.player.comparison().unwrap().contrast.system().unwrap();
+        [page.session().run().settings.source.unwrap().to_string(), earlier.to_owned()]
+    };
+    let follow = |address: String| {
+        let mut other = Page::open(&link::data_of(&address).unwrap());
+        systems_of(other.send(Event::CompareWith(link::earlier_system(&address).unwrap())))
+    };
+
+    assert_eq!(follow(page.player.link().unwrap()), [format!("{SYSTEM}takes = '1ms'\n"), SYSTEM.to_owned()]);
+    assert_eq!(follow(page.player.link_for(Audience::Author).unwrap()), commented);
+    assert_eq!(systems_of(Page::raft().send(Event::Restore(page.player.save()))), commented);
 }
 
 fn caption(page: &Page) -> String {

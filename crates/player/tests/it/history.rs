@@ -42,6 +42,33 @@ fn runs_and_branches_survive_two_reloads() {
 }
 
 #[test]
+fn a_hundred_branches_survive_a_reload() {
+    let mut page = Page::raft();
+    for branch in 1..=100 {
+        page.send(Event::ShowBranch("a".into())).send(Event::Seek(200_000));
+        page.send(Event::Seek(branch * 1_000)).send(crash("n1"));
+    }
+    let saved = page.player.save();
+    let mut restored = Page::raft();
+    restored.send(Event::Restore(saved));
+    assert_eq!(restored.session().state().branches.len(), 101);
+    assert_eq!((restored.session().branch(), restored.commands()), (page.session().branch(), page.commands()));
+}
+
+#[test]
+fn a_save_of_the_current_branch_restores_it_with_a_notice() {
+    let mut page = Page::raft();
+    page.send(Event::Reseed(Some(5))).send(Event::Seek(900_000));
+    page.send(Event::Seek(500_000)).send(crash("n3")).send(Event::Seek(700_000));
+
+    let mut restored = Page::raft();
+    restored.send(Event::Restore(page.player.save_current_branch()));
+    assert_eq!((restored.time_us(), restored.session().digest()), (700_000, page.session().digest()));
+    assert_eq!((restored.session().state().branches.len(), restored.player.previous_label()), (1, None));
+    assert!(restored.outputs.iter().any(|it| matches!(it, Output::Notice(text) if text.contains("too large"))));
+}
+
+#[test]
 fn a_restored_run_tells_its_story_with_display_names() {
     let mut page = Page::open(&json!({"lab": "paxos"}));
     page.send(Event::Seek(1_000_000));

@@ -15,8 +15,6 @@ use lab::input::json::{Fields, kind_of};
 use lab::narration::record::{PlainEvent, PlainRecord};
 use lab::runtime::state::branch_name;
 
-/// The maximum number of branches saved.
-const SAVED_BRANCHES_MAX: usize = 64;
 /// The step budget for replaying saved branches to their explored times.
 const RESTORE_STEPS_MAX: u32 = 60_000;
 
@@ -274,7 +272,7 @@ impl Session {
             let (commands, explored_us) = self.core.course(branch, &self.names.with_added(ADDED_MAX));
             (Run { commands, end: None, ..self.run() }.to_json(), explored_us)
         };
-        let kept = branches.iter().take(SAVED_BRANCHES_MAX).map(|(id, parent, at_us)| {
+        let kept = branches.iter().map(|(id, parent, at_us)| {
             let (mut run, explored_us) = run(*id);
             json!({
                 "parent": parent.map(|parent| parent.0),
@@ -286,6 +284,15 @@ impl Session {
         let kept: Vec<Value> = kept.collect();
         let shown = self.core.position().branch.0;
         json!({"run": run(BranchId(0)).0, "branches": kept, "shown": shown, "time_us": self.time_us()})
+    }
+
+    /// Like [`Session::to_kept`], with the current branch as the only one.
+    #[must_use]
+    pub fn current_branch_to_kept(&self) -> Value {
+        let (commands, explored_us) = self.core.course(self.core.position().branch, &self.names.with_added(ADDED_MAX));
+        let run = Run { commands, end: None, ..self.run() }.to_json();
+        // The first branch takes its commands from the run.
+        json!({"run": run, "branches": [{"explored_us": explored_us, "commands": []}], "time_us": self.time_us()})
     }
 
     /// Restores a session saved by [`Session::to_kept`].
@@ -305,7 +312,7 @@ impl Session {
         fields.finish()?;
         let mut session = run.open()?;
         let mut steps = RESTORE_STEPS_MAX;
-        for (index, branch) in branches.iter().take(SAVED_BRANCHES_MAX).enumerate() {
+        for (index, branch) in branches.iter().enumerate() {
             session
                 .restore_branch(index, branch, &mut steps)
                 .map_err(|error| error.within(&format!("branches[{index}]")))?;

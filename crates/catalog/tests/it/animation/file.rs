@@ -129,7 +129,8 @@ fn a_story_past_a_limit_is_refused() {
     let error = Storyboard::of_range(still, 0..5_000_000, Some(0.01)).err().unwrap();
     assert_eq!(error.to_string(), "animation: would play for more than 4 minutes; shorten the story, or split it");
 
-    let error = animation::draw(&storyboard(SHORT), &"#".repeat(BYTES_MAX), Options::default()).unwrap_err();
+    let comment = "#".repeat(BYTES_MAX);
+    let error = animation::draw(&storyboard(SHORT), animation::Source::Own(&comment), Options::default()).unwrap_err();
     assert!(error.to_string().starts_with("animation: would be larger than 2 MiB"), "{error}");
 
     let error = animation::draw(&storyboard(SHORT), SHORT, Options { width: Some(10), ..Options::default() });

@@ -18,7 +18,9 @@ fn storyboard(text: &str) -> Storyboard {
 }
 
 fn svg_of(storyboard: &Storyboard, text: &str) -> String {
-    animation::draw(storyboard, text, Options::default()).unwrap_or_else(|error| panic!("{text}{error}")).svg
+    animation::draw(storyboard, animation::Source::Own(text), Options::default())
+        .unwrap_or_else(|error| panic!("{text}{error}"))
+        .svg
 }
 
 fn metadata(svg: &str) -> Value {

@@ -79,7 +79,7 @@ fn the_error_about_virtual_nodes_is_at_the_line_that_sets_them() {
 #[test]
 fn a_link_to_a_text_with_an_error_has_all_of_it_and_its_lab() {
     let text = "raft: A, B, C\nelect A: A leads.\nsay hello\ncrash B #2 comes back later";
-    let linked = tours::link::decode(&tours::link::encode(text).unwrap()).unwrap();
+    let linked = tours::link::decode(&tours::link::encode_verbatim(text).unwrap()).unwrap();
 
     assert_eq!(linked, text);
     assert_eq!(scenario::lab_of(catalog::catalog(), &linked).unwrap().card.id, "raft-election");

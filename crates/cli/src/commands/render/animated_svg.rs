@@ -1,6 +1,8 @@
 //! `netsplit render --animate`: a scenario as one animated SVG.
 
-use catalog::animation::{self, Options, Storyboard};
+use std::path::Path;
+
+use catalog::animation::{self, Options, Source, Storyboard};
 use formats::export::Subject;
 
 use super::{Args, ThemeChoice, check_horizon, compile, picture_of, report_warnings, subject};
@@ -35,8 +37,19 @@ pub fn draw(args: &Args) -> Result<String, Failure> {
     let storyboard = Storyboard::of_steps(&tour, &plan, None).map_err(in_file)?;
     check_horizon(args, "--animate", plan.stops.last().map_or(0, |stop| stop.end_us))?;
     let options = Options { theme, width: args.width, height: None, view: Some(view) };
-    let drawn = animation::draw(&storyboard, &source, options).map_err(in_file)?;
+    let source = if is_markdown(&args.run, &source) { source.as_str().into() } else { Source::Own(&source) };
+    let drawn = animation::draw(&storyboard, source, options).map_err(in_file)?;
 
     report_warnings(args, &drawn.warnings)?;
     Ok(drawn.svg)
+}
+
+/// A post with nothing but headings and a fence also compiles as a scenario. `readDocument` in the npm package has the same rule.
+fn is_markdown(path: &str, text: &str) -> bool {
+    let ending = Path::new(path).extension().unwrap_or_default().to_string_lossy().to_lowercase();
+    match ending.as_str() {
+        "md" | "mdx" | "markdown" | "qmd" | "rmd" => true,
+        "netsplit" | "svg" => false,
+        _ => text.lines().map(str::trim_start).any(|line| line.starts_with("```") || line.starts_with("~~~")),
+    }
 }
