@@ -16,7 +16,7 @@ const MARKER: &str = "Acme";
 
 const SCENARIO: &str = "# Acme\nraft: A, B, C # Acme\n// Acme\nsay: Watch. # Acme\n";
 const MERMAID: &str = "---\n# Acme\ntitle: T\n---\nsequenceDiagram\n%% Acme\nparticipant A # Acme\nA->>B: hello\n";
-const SYSTEM: &str = "# Acme\n[client.Users] # Acme\nrate = 5 # Acme\ncalls = [ # Acme\n  'App',\n]\n\
+const SYSTEM: &str = "# Acme\n[client.Users] # Acme\nrate = 50 # Acme\ncalls = [ # Acme\n  'App',\n]\n\
                       objective = { success = '99%' }\n[service.App]\n# Acme";
 const SCRIPT: &str = "// Acme\nnode.on('echo', ({ echo }) => ({ echo }));\n";
 

@@ -138,11 +138,8 @@ impl Player {
 
     /// Like [`Player::save`], without the other branches and the earlier runs. Restoring it tells the user so.
     pub fn save_current_branch(&self) -> Value {
-        let mut saved = self.save();
-        saved["open"] = self.first.session.current_branch_to_kept();
-        saved["before"] = json!([]);
-        saved["is_partial"] = true.into();
-        saved
+        let open = self.first.session.current_branch_to_kept();
+        json!({"open": open, "earlier_system": self.earlier_system(), "is_partial": true})
     }
 
     fn earlier_system(&self) -> Option<&str> {
