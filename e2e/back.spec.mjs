@@ -154,7 +154,7 @@ test("a run whose branches are too large to keep returns with its current branch
   await open(page, "?lab=raft-election&paused=1");
   // Each branch is saved with all the commands before it.
   const commands = Array.from({ length: 4000 }, (_, at_us) => ({ at_us, do: "heal-all" }));
-  await page.evaluate((commands) => netsplit.load({ ...netsplit.run(), end: undefined, commands }), commands);
+  await page.evaluate((commands) => netsplit.load({ format: 9, lab: "raft-election", commands }), commands);
   for (let branch = 0; branch < 10; branch += 1) {
     await page.evaluate(() => (netsplit.setBranch("a"), netsplit.seek(50_000), netsplit.seek(10_000)));
     await crash(page, "n1");
