@@ -7,9 +7,6 @@ use std::fmt::Write as _;
 use lab::input::text::escape_controls;
 use view::lens::sequence::{Content, Fate, Sequence, SpanKind};
 
-/// The maximum number of characters in a text.
-const NOTE_MAX: usize = 120;
-
 #[must_use]
 pub fn write(sequence: &Sequence) -> String {
     let mut out = "sequenceDiagram\n".to_owned();
@@ -52,14 +49,14 @@ pub fn write(sequence: &Sequence) -> String {
     out
 }
 
-/// Escapes Mermaid syntax: `;` ends a statement, `#` starts an entity, `%%{` a directive and `$$` a
-/// formula, and `<` and `&` are HTML.
+/// Escapes Mermaid syntax: `;` ends a statement, `#` starts an entity or a comment, `%%{` a directive and `$$` a
+/// formula, `\n` breaks the line, `wrap:` is an option, and `<` and `&` are HTML.
 fn escape(text: &str) -> String {
     let mut out = String::new();
-    for character in text.chars().take(NOTE_MAX) {
+    for character in text.chars() {
+        let ends_option = character == ':' && matches!(out.trim_start_matches([' ', ':']), "wrap" | "nowrap");
         match character {
-            ';' => out.push(','),
-            '#' | '%' | '$' | '<' | '&' => {
+            _ if ends_option || matches!(character, ';' | '#' | '%' | '$' | '\\' | '<' | '&') => {
                 let _ = write!(out, "#{};", u32::from(character));
             }
             character if character.is_control() => out.push(' '),
@@ -76,5 +73,12 @@ mod tests {
     #[test]
     fn markup_in_a_text_is_written_as_entities() {
         assert_eq!(escape("%%{init}<br>$$x$$ &lt #1"), "#37;#37;{init}#60;br>#36;#36;x#36;#36; #38;lt #35;1");
+    }
+
+    #[test]
+    fn a_text_keeps_all_of_its_characters() {
+        assert_eq!(escape(r"wrap: a; b: C:\new"), "wrap#58; a#59; b: C:#92;new");
+        let long = "word ".repeat(60);
+        assert_eq!(escape(&long), long);
     }
 }

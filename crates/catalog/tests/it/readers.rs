@@ -82,8 +82,8 @@ fn a_scenario_loses_its_comments_and_keeps_its_lines() {
         (
             "---\n# Acme\ntitle: T # 1\n---\nsequenceDiagram %% Acme\nparticipant A # Acme; actor B\nloop\n\
              A->>B: 5 %% # 6; %% Acme; Acme\nend #Acme\n# Acme\nactor ->> B: a # b\n",
-            "---\n\ntitle: T # 1\n---\nsequenceDiagram\nparticipant A; actor B\nloop\n\
-             A->>B: 5 %% # 6;\nend\n\nactor ->> B: a # b\n",
+            "---\n\ntitle: T\n---\nsequenceDiagram\nparticipant A\nloop\n\
+             A->>B: 5 %%\nend\n\nactor ->> B: a\n",
         ),
     ] {
         let copy = for_readers(text).unwrap();

@@ -46,3 +46,35 @@ fn mistakes_are_reported_with_their_lines() {
         assert!(errors.len() == 1 && errors[0].starts_with("line 3"), "{line}: {errors:?}");
     }
 }
+
+#[test]
+fn a_hash_that_begins_no_entity_begins_a_comment() {
+    for (commented, clean) in [
+        ("A->>B: hello # Acme; B->>A: Acme", "A->>B: hello"),
+        ("A->>B: order #35;1#Acme", "A->>B: order #35;1"),
+        ("A->>B: x\nNote over A: logs #Acme", "A->>B: x\nNote over A: logs"),
+        ("A->>B: x\nNote over A,B: Both # Acme", "A->>B: x\nNote over A,B: Both"),
+        ("loop A->B #Acme: x; Acme\nA->>B: x\nend#Acme", "loop A->B\nA->>B: x\nend"),
+        ("alt a: b # Acme\nA->>B: x\nelse # Acme\nend", "alt a: b\nA->>B: x\nelse\nend"),
+        ("title T # Acme\nautonumber # Acme\nA->>B: x", "title T\nautonumber\nA->>B: x"),
+        ("A->>B: x\nactivate B # Acme: x", "A->>B: x\nactivate B"),
+        ("actor A as Ann #Acme\nA->>B: x", "actor A as Ann\nA->>B: x"),
+        ("actor A@{ 'alias': 'a # b' } # Acme\nA->>B: x", "actor A@{ 'alias': 'a # b' }\nA->>B: x"),
+        ("actor A@{\n'alias': 'a # b'\n} # Acme\nA->>B: x", "actor A@{\n'alias': 'a # b'\n}\nA->>B: x"),
+    ] {
+        let commented = format!("sequenceDiagram # Acme\n{commented}");
+        let clean = format!("sequenceDiagram\n{clean}");
+        assert_eq!(scenario::for_readers(&commented).unwrap(), clean);
+        assert_eq!(captions(&commented), captions(&clean), "{commented}");
+        assert_eq!(diagram(&commented), diagram(&clean), "{commented}");
+        assert_eq!(compile(&commented).title, compile(&clean).title);
+    }
+}
+
+#[test]
+fn a_hash_stays_in_an_id_and_in_a_quoted_title() {
+    let text = "---\ntitle: \"Bug #7\" # Acme\n---\nsequenceDiagram\nparticipant N#1\nN#1->>N #2: order #35;3";
+    assert_eq!(compile(text).title, "Bug #7");
+    assert_eq!(captions(text), ["N#1 sends order #3 to N #2."]);
+    assert_eq!(scenario::for_readers(text).unwrap(), text.replace(" # Acme", ""));
+}

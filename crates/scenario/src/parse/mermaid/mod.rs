@@ -1,53 +1,23 @@
 //! Reads Mermaid's `sequenceDiagram` as the lines of a clock exercise.
 
+mod comments;
 mod source;
+mod syntax;
 
+use lab::input::unicode::position_by_name;
 use session::custom_names::NAME_CHARS_MAX;
 
 use tours::TourError;
 
-use super::lines::{CAPTION_CHARS_MAX, DiagramPart, Line, TITLE_CHARS_MAX, without_comment};
+use super::lines::{CAPTION_CHARS_MAX, DiagramPart, Line, TITLE_CHARS_MAX};
 use crate::problem::Problem;
 use crate::story::event::{Event, Fate, Message};
 use crate::words::{after, after_any, shortened, splits, unquoted};
 use source::{Source, decode};
+use syntax::{Arrow, BLOCKS, HEADER, is_rest_of_message, split_arrow};
 
 /// The lab that plays diagrams and other clock exercises.
 pub const LAB: &str = "clocks";
-
-const HEADER: &str = "sequenceDiagram";
-
-#[derive(Clone, Copy)]
-enum Arrow {
-    Forward,
-    Backward,
-    Both,
-    Crossed,
-}
-
-/// The first match wins, so a longer arrow comes first: `->>` before `->`.
-const ARROWS: [(Arrow, &[&str]); 4] = [
-    (Arrow::Both, &["<<-->>", "<<->>"]),
-    (
-        Arrow::Forward,
-        &["-->>", "->>", "-->", "->", "--)", "-)", r"--|\", "--|/", r"--\\", "--//", r"-|\", "-|/", r"-\\", "-//"],
-    ),
-    (Arrow::Backward, &["/|--", r"\|--", "//--", r"\\--", "/|-", r"\|-", "//-", r"\\-"]),
-    (Arrow::Crossed, &["--x", "-x", "--X", "-X"]),
-];
-
-/// Each kind of block, the word between its branches, and the way in which it is simplified.
-const BLOCKS: [(&str, &str, &str); 9] = [
-    ("loop", "", "loops play once"),
-    ("alt", "else", "only the first branch of an alt plays"),
-    ("opt", "", "optional blocks play"),
-    ("par", "and", "parallel branches play one after another"),
-    ("par_over", "and", "parallel branches play one after another"),
-    ("critical", "option", "critical blocks play without their options"),
-    ("break", "", "break blocks are skipped"),
-    ("rect", "", ""),
-    ("box", "", ""),
-];
 
 pub fn is_diagram(text: &str) -> bool {
     Source::read(&lab::input::text::normalize(text))
@@ -61,11 +31,11 @@ pub fn lines(text: &str) -> Result<Vec<Line>, TourError> {
     let source = Source::read(text);
     let mut reader = Reader { title: source.title.to_owned(), ..Reader::default() };
     let mut errors = Vec::new();
-    for (index, (number, statement)) in join_configurations(&source.statements).into_iter().enumerate() {
-        reader.line = number;
-        let statement = if index == 0 { after(&statement, HEADER).unwrap_or(&statement) } else { &statement };
+    for (index, (number, statement)) in source.statements.iter().enumerate() {
+        reader.line = *number;
+        let statement = if index == 0 { after(statement, HEADER).unwrap_or(statement) } else { statement };
         if let Err(problem) = reader.read(&statement.replace(char::is_whitespace, " ")) {
-            errors.push(TourError::on_line(number, problem.text));
+            errors.push(TourError::on_line(*number, problem.text));
         }
     }
     errors.extend(reader.blocks.iter().map(|block| TourError::on_line(block.line, "this block has no `end`")));
@@ -83,48 +53,7 @@ pub fn without_comments(text: &str) -> String {
         let line = &mut lines[number as usize - 1];
         line.truncate(line[..line.len() - comment.len()].trim_end().len());
     }
-    for &(number, statement) in &source.statements {
-        let kept = without_trailing_comment(statement);
-        if kept != statement {
-            let line = &mut lines[number as usize - 1];
-            *line = line.replacen(statement, kept, 1);
-        }
-    }
     lines.join("\n")
-}
-
-/// A declaration and an `end` may have a comment, which lasts to the end of the statement.
-fn without_trailing_comment(statement: &str) -> &str {
-    let Some((word, rest)) = statement.split_once(char::is_whitespace) else { return statement };
-    match word.to_lowercase().as_str() {
-        _ if is_rest_of_message(rest) => statement,
-        "participant" | "actor" | "create" if !rest.contains("@{") => without_comment(statement).trim_end(),
-        "end" if rest.trim_start().starts_with('#') => word,
-        _ => statement,
-    }
-}
-
-/// Whether the text after a statement's first word makes it a message. A participant may have a keyword's name: `Link ->> B: hello`.
-fn is_rest_of_message(rest: &str) -> bool {
-    split_arrow(rest).is_some_and(|(before, ..)| before.is_empty()) && rest.contains(':')
-}
-
-/// Joins the lines of each participant's `@{ … }`.
-fn join_configurations(statements: &[(u32, &str)]) -> Vec<(u32, String)> {
-    let mut joined: Vec<(u32, String)> = Vec::new();
-    let mut is_open = false;
-    for &(number, statement) in statements {
-        match joined.last_mut() {
-            Some((_, declaration)) if is_open => declaration.extend([" ", statement]),
-            _ => {
-                is_open =
-                    after_any(statement, &["participant", "actor", "create"]).is_some() && statement.contains("@{");
-                joined.push((number, statement.to_owned()));
-            }
-        }
-        is_open &= !statement.contains('}');
-    }
-    joined
 }
 
 struct Block {
@@ -165,7 +94,6 @@ struct Reader {
 
 impl Reader {
     fn read(&mut self, statement: &str) -> Result<(), Problem> {
-        let statement = without_trailing_comment(statement);
         let (word, rest) = statement.split_once(' ').unwrap_or((statement, ""));
         let (word, rest) = (word.to_lowercase(), rest.trim());
         if is_rest_of_message(rest) {
@@ -204,7 +132,7 @@ impl Reader {
         if id.is_empty() || id.contains(['<', '>', ',', ':']) || id.ends_with('-') {
             return Err(Problem::new(format!("\"{id}\" is not a participant's name")));
         }
-        Ok(self.participants.iter().position(|known| known.id == id).unwrap_or_else(|| {
+        Ok(position_by_name(&self.participants, id, |known| &known.id).unwrap_or_else(|| {
             self.participants.push(Participant { id: id.to_owned(), name: decode(id) });
             self.participants.len() - 1
         }))
@@ -354,12 +282,4 @@ fn without_middle(name: &str) -> String {
         return name.to_owned();
     }
     characters[..half - 1].iter().chain(&['…']).chain(&characters[characters.len() - half..]).collect()
-}
-
-/// Splits at an arrow. A cross is tried last, because `-x` can be part of a name.
-fn split_arrow(text: &str) -> Option<(&str, Arrow, &str)> {
-    ARROWS.iter().find_map(|&(arrow, forms)| {
-        let (left, right) = forms.iter().find_map(|form| text.split_once(form))?;
-        Some((left.trim(), arrow, right.trim()))
-    })
 }

@@ -1,6 +1,8 @@
 //! Splits Mermaid's text into statements, and decodes the texts in them.
 
-use crate::words::unquoted;
+use super::comments::{self, is_entity_name};
+use super::syntax::DECLARATIONS;
+use crate::words::{after_any, unquoted};
 
 /// A diagram's text without front matter, directives, comments and accessibility texts.
 #[derive(Default)]
@@ -8,11 +10,13 @@ pub(super) struct Source<'a> {
     /// The title in the front matter, or nothing.
     pub title: &'a str,
     /// Each statement with its line.
-    pub statements: Vec<(u32, &'a str)>,
+    pub statements: Vec<(u32, String)>,
     /// The line of a directive or description that never ends.
     pub unclosed: Option<u32>,
     /// The comments that run to the end of their line, each with that line.
     pub comments: Vec<(u32, &'a str)>,
+    /// Whether the last statement has left a participant's `@{` open.
+    is_in_configuration: bool,
 }
 
 impl<'a> Source<'a> {
@@ -27,8 +31,9 @@ impl<'a> Source<'a> {
                 continue;
             }
             if is_front_matter {
-                if line.starts_with('#') {
-                    source.comments.push((number, line));
+                if let Some(offset) = comments::in_front_matter(line) {
+                    source.comments.push((number, &line[offset..]));
+                    line = &line[..offset];
                 }
                 source.title = line.strip_prefix("title:").map_or(source.title, |title| unquoted(title.trim()));
                 continue;
@@ -44,12 +49,43 @@ impl<'a> Source<'a> {
                 (source.unclosed, line) = (None, rest);
             }
             if delimiter != Some(':') && !line.starts_with("```") && !line.starts_with("~~~") {
-                let (statements, comment) = split(line);
-                source.statements.extend(statements.into_iter().map(|statement| (number, statement)));
-                source.comments.extend(comment.map(|comment| (number, comment)));
+                source.add_line(number, line);
             }
         }
         source
+    }
+
+    /// Splits a line at the semicolons that end no entity, and adds its statements and its comment.
+    fn add_line(&mut self, number: u32, line: &'a str) {
+        let ends = line.match_indices(';').map(|(at, _)| at).filter(|&at| open_entity(&line[..at]).is_none());
+        let mut start = 0;
+        for end in ends.chain([line.len()]) {
+            let text = line[start..end].trim_start();
+            let comment =
+                if self.is_in_configuration { comments::in_configuration(text) } else { comments::in_statement(text) };
+            self.add_statement(number, text[..comment.unwrap_or(text.len())].trim_end());
+            if let Some(offset) = comment {
+                self.comments.push((number, &line[end - text.len() + offset..]));
+                return;
+            }
+            start = end + 1;
+        }
+    }
+
+    /// Adds a statement, or continues the declaration whose `@{` is open.
+    fn add_statement(&mut self, number: u32, statement: &str) {
+        if statement.is_empty() {
+            return;
+        }
+
+        match self.statements.last_mut() {
+            Some((_, declaration)) if self.is_in_configuration => declaration.extend([" ", statement]),
+            _ => {
+                self.is_in_configuration = after_any(statement, &DECLARATIONS).is_some() && statement.contains("@{");
+                self.statements.push((number, statement.to_owned()));
+            }
+        }
+        self.is_in_configuration &= !statement.contains('}');
     }
 }
 
@@ -63,28 +99,7 @@ fn after_accessibility_keyword(line: &str) -> Option<char> {
 /// The name of the entity that a text ends in, before its semicolon: `#9829`, `#quot` or `&amp`.
 fn open_entity(text: &str) -> Option<&str> {
     let name = &text[text.rfind(['#', '&'])? + 1..];
-    (!name.is_empty() && name.chars().all(|it| it.is_ascii_alphanumeric())).then_some(name)
-}
-
-/// Splits a line at the semicolons that end no entity, and returns its statements and its comment. After a colon, `%%` is text.
-fn split(line: &str) -> (Vec<&str>, Option<&str>) {
-    let ends = line.match_indices(';').map(|(at, _)| at).filter(|&at| open_entity(&line[..at]).is_none());
-    let mut statements = Vec::new();
-    let mut comment = None;
-    let mut start = 0;
-    for end in ends.chain([line.len()]) {
-        let statement = line[start..end].trim_start();
-        let offset =
-            statement.split(':').next().and_then(|head| if head.starts_with('#') { Some(0) } else { head.find("%%") });
-        statements.push(statement[..offset.unwrap_or(statement.len())].trim_end());
-        if let Some(offset) = offset {
-            comment = Some(&line[end - statement.len() + offset..]);
-            break;
-        }
-        start = end + 1;
-    }
-    statements.retain(|statement| !statement.is_empty());
-    (statements, comment)
+    is_entity_name(name).then_some(name)
 }
 
 /// A text on one line, with its entities decoded.
