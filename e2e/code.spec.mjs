@@ -97,7 +97,7 @@ test("every lab shows its last handler", PER_LAB, async ({ page }) => {
   for (const { id: lab } of selectedLabs) {
     // It shows its script or its system instead.
     if (!indexed.some(({ id }) => id === lab)) continue;
-    await page.evaluate((lab) => window.netsplit.load({ lab }).then(() => (window.netsplit.pause(), window.netsplit.seek(300_000))), lab);
+    await page.evaluate((lab) => window.netsplit.load({ format: 9, lab }).then(() => (window.netsplit.pause(), window.netsplit.seek(300_000))), lab);
     await expect(async () => {
       await openLens(page, "Code", (button) => button.dispatchEvent("click"));
       await expect(lit(page.locator(`[data-source="${lab}"]`))).toBeVisible({ timeout: 2_000 });

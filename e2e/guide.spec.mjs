@@ -72,7 +72,7 @@ test("every lab's opening hint fits its card", PER_LAB, async ({ page }) => {
   await open(page, "?lab=paxos&paused=1");
   const clipped = [];
   for (const { id } of selectedLabs) {
-    await page.evaluate((lab) => window.netsplit.load({ lab }).then(() => window.netsplit.pause()), id);
+    await page.evaluate((lab) => window.netsplit.load({ format: 9, lab }).then(() => window.netsplit.pause()), id);
     for (const [name, viewport] of Object.entries(WINDOWS)) {
       await page.setViewportSize(viewport);
       await settled(page);

@@ -63,7 +63,7 @@ const get = (page, path) => page.evaluate((path) => fetch(path).then((response) 
 const dialog = (page) => page.getByRole("dialog", { name: "Save for offline use" });
 const openDialog = (page) => page.evaluate(() => window.netsplitAddon("offline"));
 const saved = (page) => patiently(dialog(page).getByRole("status")).toContainText("Saved.");
-const loadLab = (page, lab) => page.evaluate((lab) => window.netsplit.load({ lab }).then(() => window.netsplit.run().lab), lab);
+const loadLab = (page, lab) => page.evaluate((lab) => window.netsplit.load({ format: 9, lab }).then(() => window.netsplit.run().lab), lab);
 const buildPaths = (site) => Object.keys(offlineFiles(site.text("sw.js")));
 /** Those of the paths that are in no cache. */
 const unsaved = (page, paths) =>
@@ -285,7 +285,7 @@ test("once it is saved, a restarted browser opens every lab with the server gone
     await expect(page.locator("body")).toContainText("My own lesson");
     await visit(page, `${site.url}labs/paxos/?seed=7&paused=1&chrome=none`);
     expect(await page.evaluate(() => window.netsplit.run())).toMatchObject({ lab: "paxos", seed: 7 });
-    for (const { id } of systems) expect(await page.evaluate((lab) => window.netsplit.load({ lab }).then(() => window.netsplit.run().lab), id)).toBe(id);
+    for (const { id } of systems) expect(await page.evaluate((lab) => window.netsplit.load({ format: 9, lab }).then(() => window.netsplit.run().lab), id)).toBe(id);
     for (const file of ["bugs/paxos/reuses-ballot.json", site.named("tour-dueling-proposers.toml")]) expect(await get(page, file)).toBe(site.text(file));
     await visit(page, `${site.url}?lab=raft-log&paused=1&lens=code`);
     await expect(page.locator("netsplit-code mark").first()).toBeVisible();

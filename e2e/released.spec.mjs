@@ -95,7 +95,7 @@ test("getState() keeps the shape of panes, scenes and work", async ({ page }) =>
   const states = await page.evaluate(async () => {
     const states = [];
     for (const { id } of window.netsplit.labs()) {
-      await window.netsplit.load({ lab: id });
+      await window.netsplit.load({ format: 1, lab: id });
       window.netsplit.seek(1_000_000);
       const { panes, scene, nodes } = window.netsplit.getState();
       states.push({ panes, scene, work: nodes.flatMap((node) => node.work ?? []) });

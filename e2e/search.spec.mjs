@@ -95,7 +95,7 @@ test("no search inherits the settings of a recording or a tour, and the next run
     const recordings = filesOf(system, "bugs", ".json").map((file) => JSON.parse(readFileSync(file, "utf8")));
     const recording = recordings.find(({ set = {} }) => Object.keys(set).length > 0);
     if (!recording) continue;
-    await page.evaluate(({ lab, variant }) => netsplit.load({ lab, variant }), recording);
+    await page.evaluate(({ lab, variant }) => netsplit.load({ format: 9, lab, variant }), recording);
     // Some variants have broken by their opening moment, and the violation then replaces the button.
     await settled(page);
     if (await page.locator("[data-source=violation]").count()) continue;

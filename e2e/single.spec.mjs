@@ -56,7 +56,7 @@ test("one file has all labs, with pictures, font, recorded bugs, tours and add-o
   await expect(page.getByRole("dialog")).toContainText("nothing to save: this page is a single file");
 
   await visit(page, `${file}?lab=paxos&chrome=none`);
-  for (const { id } of systems) expect(await page.evaluate((lab) => window.netsplit.load({ lab }).then(() => window.netsplit.run().lab), id)).toBe(id);
+  for (const { id } of systems) expect(await page.evaluate((lab) => window.netsplit.load({ format: 9, lab }).then(() => window.netsplit.run().lab), id)).toBe(id);
   const run = runOf("raft-election", "bugs/forgets-vote.json");
   await page.evaluate((run) => window.netsplit.load(run), run);
   expect((await state(page)).digest).toBe(run.end.digest);

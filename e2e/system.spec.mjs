@@ -32,7 +32,7 @@ const pause = (page) => page.evaluate(() => netsplit.pause());
 
 async function openLab(page, text, query = "") {
   await open(page, LAB + query);
-  if (text) await page.evaluate((system) => netsplit.load({ lab: "own-system", system }).then(() => netsplit.pause()), text);
+  if (text) await page.evaluate((system) => netsplit.load({ format: 9, lab: "own-system", system }).then(() => netsplit.pause()), text);
   await openTab(page, "Edit");
   await expect(heading(page)).toHaveText(text ? parse(text).title : "Shop");
 }

@@ -187,9 +187,9 @@ pub fn runs_in(text: &str) -> Result<Vec<Value>, InputError> {
     let run_of = |record: &Value| match &record["run"] {
         Value::Null if record["kind"].is_string() => None,
         // The output has no link. If the run had commands, the replay will report that it missed
-        // this end.
+        // this end. Nothing tells which release wrote it, so it has the first format.
         Value::Null => Some(json!({
-            "lab": record["lab"], "variant": record["variant"], "seed": record["seed"], "set": record["set"],
+            "format": 1, "lab": record["lab"], "variant": record["variant"], "seed": record["seed"], "set": record["set"],
             "end": {"step": record["steps"], "time_us": record["time_us"], "digest": record["digest"]},
         })),
         link => Some(link.clone()),

@@ -6,7 +6,8 @@
 use std::borrow::Cow;
 
 use lab::LabInfo;
-use lab::input::params::Settings;
+use lab::info::VariantInfo;
+use lab::input::params::{ParamInfo, Settings};
 use lab::input::text::normalize;
 use toml::de::DeTable;
 
@@ -31,12 +32,11 @@ enum OldValue {
         lab: &'static str,
         key: &'static str,
         value: &'static str,
+        /// The other setting and its value, without which this one has no effect.
+        needs: (&'static str, &'static str),
     },
     /// A system has a format of its own. One that declares none had this format, which matters if a component has the `key`.
-    SystemFormat {
-        format: u64,
-        key: &'static str,
-    },
+    SystemFormat { format: u64, key: &'static str },
     /// An alias only named its lab.
     AliasWithoutSettings,
 }
@@ -46,7 +46,12 @@ const CHANGED_DEFAULTS: [ChangedDefault; 3] = [
     ChangedDefault {
         run_format: 9,
         tour_format: 8,
-        old: OldValue::Setting { lab: "classic-election", key: "ask-leader", value: "off" },
+        old: OldValue::Setting {
+            lab: "classic-election",
+            key: "ask-leader",
+            value: "off",
+            needs: ("algorithm", "bully"),
+        },
     },
     // A health check did the work of a request.
     ChangedDefault { run_format: 9, tour_format: 8, old: OldValue::SystemFormat { format: 1, key: "health" } },
@@ -83,13 +88,29 @@ impl StoredFormat {
         text
     }
 
+    /// Names a default that [`Self::migrate`] would fill in, and that affects the run.
+    pub(crate) fn changed_default(self, info: &LabInfo, variant: &VariantInfo, settings: &Settings) -> Option<String> {
+        self.old_values().find_map(|old| match old {
+            OldValue::Setting { lab, key, needs: (needed_key, needed_value), .. } if *lab == info.id => {
+                let needed = param_of(info, needed_key);
+                let has_effect = needed.parse(needed_value).ok() == Some(settings.get(variant.overrides, needed));
+                (has_effect && !settings.has(param_of(info, key))).then(|| format!("the default of {key}"))
+            }
+            OldValue::SystemFormat { key, .. } if info.takes_system() => {
+                is_unversioned_with_key(settings.source.as_deref()?, key)
+                    .then(|| format!("the defaults of {key} in the system"))
+            }
+            _ => None,
+        })
+    }
+
     /// Fills in the old defaults of a run that was stored in this format, once its own settings and its system are set.
     pub fn migrate(self, info: &LabInfo, settings: &mut Settings) {
         for old in self.old_values() {
-            if let OldValue::Setting { lab, key, value } = old
+            if let OldValue::Setting { lab, key, value, .. } = old
                 && *lab == info.id
             {
-                let param = info.params.iter().find(|param| param.key == *key).expect("the lab has the setting");
+                let param = param_of(info, key);
                 if !settings.has(param) {
                     settings.put(param, param.parse(value).expect("the old default is valid"));
                 }
@@ -100,6 +121,10 @@ impl StoredFormat {
             settings.source = settings.source.as_deref().map(|text| self.migrate_system(text).into());
         }
     }
+}
+
+fn param_of(info: &LabInfo, key: &str) -> &'static ParamInfo {
+    info.params.iter().find(|param| param.key == key).expect("the lab has the setting")
 }
 
 /// Whether a system declares no format, and one of its components has a key.

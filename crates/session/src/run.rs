@@ -284,6 +284,9 @@ impl Run {
         if fields.get("system").is_some() {
             run.set_system(fields.text("system")?)?;
         }
+        if value.get("format").is_none() {
+            run.check_format_is_irrelevant(name)?;
+        }
         format.migrate(run.entry.info, &mut run.settings);
         if let Some(sites) = fields.get("sites") {
             run.site_info()?;
@@ -316,6 +319,21 @@ impl Run {
         }
         fields.finish()?;
         Ok(run)
+    }
+
+    /// Refuses a run without a format if the first and the newest give different results. `name` is the run's name for its lab.
+    fn check_format_is_irrelevant(&self, name: &str) -> Result<(), InputError> {
+        let difference = match self.ignored_alias_settings.first() {
+            Some((param, value)) => Some(format!("whether {name} sets {} to {}", param.key, param.to_json(*value))),
+            None => StoredFormat::Run(1).changed_default(self.entry.info, self.variant, &self.settings),
+        };
+        let Some(difference) = difference else { return Ok(()) };
+
+        let problem = format!(
+            "is missing, and it decides {difference}; add \"format\": {FORMAT_VERSION} for the current behavior, \
+             or \"format\": 1 to keep the result of earlier releases"
+        );
+        Err(InputError::new("format", problem))
     }
 
     /// Writes the run as JSON, omitting unset parameters, an empty layout and a missing end.
@@ -394,7 +412,7 @@ impl Run {
     }
 }
 
-/// Reads a run's format. A run that declares none has the first.
+/// Reads a run's format. A run that declares none has the first, and is refused if that changes its result.
 pub(crate) fn format_of(fields: &mut Fields<'_>) -> Result<u64, InputError> {
     let format = fields.whole("format", u64::MAX)?.unwrap_or(1);
     if !(1..=FORMAT_VERSION).contains(&format) {

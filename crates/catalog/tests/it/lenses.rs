@@ -35,7 +35,7 @@ fn each_lab_opens_lenses_that_it_offers() {
     for entry in crate::systems::entries() {
         let info = entry.info;
         assert!(info.opening.lenses.iter().all(|kind| info.capabilities.lenses.contains(kind)), "{}", info.id);
-        let session = open(json!({"lab": info.id}));
+        let session = open(json!({"format": session::FORMAT_VERSION, "lab": info.id}));
         for kind in info.capabilities.lenses {
             let offered = match kind {
                 LensKind::Inspector => session.inspector("n1", false).is_some(),

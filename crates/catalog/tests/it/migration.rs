@@ -20,13 +20,9 @@ fn digest(run: &Run) -> String {
     session.state_hash()
 }
 
-fn election(format: Option<u64>, set: &Value) -> Run {
+fn election(format: u64, set: &Value) -> Run {
     let elect = json!({"at": "150ms", "do": "request", "node": "n1", "op": "elect"});
-    let mut run = json!({"lab": "classic-election", "set": set, "commands": [elect]});
-    if let Some(format) = format {
-        run["format"] = format.into();
-    }
-    read(&run)
+    read(&json!({"format": format, "lab": "classic-election", "set": set, "commands": [elect]}))
 }
 
 fn system_run(format: u64, system: &str) -> Value {
@@ -55,15 +51,15 @@ fn every_run_is_written_in_the_newest_format() {
 
 #[test]
 fn a_bully_of_an_earlier_run_keeps_its_shortcut_also_when_it_is_shared_again() {
-    let [shortcut, textbook] = ["off", "on"].map(|asks| digest(&election(Some(9), &json!({"ask-leader": asks}))));
+    let [shortcut, textbook] = ["off", "on"].map(|asks| digest(&election(9, &json!({"ask-leader": asks}))));
     assert_ne!(shortcut, textbook);
 
-    for format in [None, Some(1), Some(8)] {
+    for format in [1, 8] {
         let run = election(format, &json!({}));
-        assert_eq!((&digest(&run), &digest(&shared_again(&run))), (&shortcut, &shortcut), "{format:?}");
-        assert_eq!(digest(&election(format, &json!({"ask-leader": "on"}))), textbook, "{format:?}");
+        assert_eq!((&digest(&run), &digest(&shared_again(&run))), (&shortcut, &shortcut), "{format}");
+        assert_eq!(digest(&election(format, &json!({"ask-leader": "on"}))), textbook, "{format}");
     }
-    assert_eq!(digest(&shared_again(&election(Some(9), &json!({})))), textbook);
+    assert_eq!(digest(&shared_again(&election(9, &json!({})))), textbook);
 }
 
 #[test]
@@ -137,4 +133,49 @@ fn the_add_ons_write_the_newest_formats() {
         include_str!("../../../../assets/addons/editor/explainer.js"),
         format!("format: {},", tours::FORMAT_VERSION),
     );
+}
+
+#[test]
+fn a_run_without_a_format_is_refused_where_the_format_changes_its_result() {
+    for (mut run, cause) in [
+        (json!({"lab": "chang-roberts"}), r#"whether chang-roberts sets algorithm to "ring""#),
+        (json!({"lab": "craq"}), r#"whether craq sets craq to "on""#),
+        (json!({"lab": "classic-election"}), "the default of ask-leader"),
+        (json!({"lab": "own-system", "system": SYSTEM}), "the defaults of health in the system"),
+    ] {
+        let error = Run::from_json(catalog::catalog(), &run).unwrap_err().to_string();
+        assert!(error.starts_with(&format!("format: is missing, and it decides {cause}; ")), "{error}");
+
+        let [first, newest] = [1, FORMAT_VERSION].map(|format| {
+            assert!(error.contains(&format!(r#""format": {format} "#)), "{error}");
+            run["format"] = format.into();
+            read(&run).to_json()
+        });
+        assert_ne!(first, newest);
+    }
+}
+
+#[test]
+fn a_run_needs_no_format_where_all_formats_agree() {
+    for mut run in [
+        json!({"lab": "raft-log"}),
+        json!({"lab": "bully", "set": {"ask-leader": "off"}}),
+        json!({"lab": "chang-roberts", "set": {"algorithm": "ring"}}),
+        json!({"lab": "classic-election", "variant": "forwards-every-number"}),
+        json!({"lab": "own-system", "system": format!("format = 2\n{SYSTEM}")}),
+    ] {
+        let without_format = digest(&read(&run));
+        run["format"] = FORMAT_VERSION.into();
+        assert_eq!(without_format, digest(&read(&run)), "{run}");
+    }
+}
+
+#[test]
+fn the_output_of_a_run_without_a_link_still_opens() {
+    let output = json!({
+        "lab": "classic-election", "variant": "correct", "seed": 1, "set": {},
+        "steps": 1, "time_us": 1, "digest": "0123456789abcdef", "run": null,
+    });
+    let run = Run::from_text(catalog::catalog(), &output.to_string()).unwrap();
+    assert_eq!(run.to_json()["set"], json!({"ask-leader": "off"}));
 }

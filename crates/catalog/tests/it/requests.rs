@@ -7,7 +7,7 @@ use crate::systems::entries;
 
 /// Returns the error for a request, which must be the same in a running lab and in a file.
 fn refusal(lab: &str, set: &Value, node: &str, op: &Value) -> String {
-    let mut run = json!({"lab": lab, "set": set});
+    let mut run = json!({"format": session::FORMAT_VERSION, "lab": lab, "set": set});
     let mut session = Run::from_json(catalog::catalog(), &run).unwrap().open().unwrap();
     let before = (session.state_hash(), session.run().to_json());
     let mut command = json!({"do": "request", "node": node, "op": op});

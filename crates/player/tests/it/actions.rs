@@ -9,7 +9,7 @@ use serde_json::json;
 use crate::page::{Page, crash};
 
 fn menu(lab: &str, node: &str, is_narrow: bool) -> NodeMenu {
-    NodeMenu::new(&Page::open(&json!({"lab": lab})).player, node, is_narrow)
+    NodeMenu::new(&Page::open(&json!({"format": session::FORMAT_VERSION, "lab": lab})).player, node, is_narrow)
 }
 
 #[test]
@@ -37,7 +37,7 @@ fn a_narrow_window_moves_actions_under_more_and_loses_none() {
 
 #[test]
 fn a_menu_keeps_its_order_when_the_lab_withdraws_a_button() {
-    let mut page = Page::open(&json!({"lab": "classic-election"}));
+    let mut page = Page::open(&json!({"format": session::FORMAT_VERSION, "lab": "classic-election"}));
     let shown = NodeMenu::new(&page.player, "n1", false);
     let after_crash = NodeMenu::new(&page.send(crash("n1")).player, "n1", false);
     assert_ne!(after_crash, shown);

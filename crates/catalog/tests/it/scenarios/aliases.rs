@@ -77,13 +77,13 @@ fn an_address_with_an_alias_opens_like_one_with_its_settings() {
 #[test]
 fn a_stored_run_with_an_alias_keeps_its_meaning_and_gets_a_remark() {
     let read = |run| Run::from_json(catalog::catalog(), &run).unwrap();
-    let stored = read(json!({"lab": "chang-roberts"}));
-    assert_eq!(stored.to_json(), read(json!({"lab": "classic-election"})).to_json());
+    let stored = read(json!({"format": 8, "lab": "chang-roberts"}));
+    assert_eq!(stored.to_json(), read(json!({"format": 8, "lab": "classic-election"})).to_json());
     assert_eq!(
         stored.remarks(),
         [r#"An alias selects no algorithm in a run file before format 9; add "algorithm": "ring" to "set""#]
     );
-    assert_eq!(read(json!({"lab": "chang-roberts", "set": {"algorithm": "bully"}})).remarks(), [""; 0]);
+    assert_eq!(read(json!({"format": 8, "lab": "chang-roberts", "set": {"algorithm": "bully"}})).remarks(), [""; 0]);
 }
 
 #[test]
