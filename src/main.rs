@@ -33,6 +33,7 @@ static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_all
 #[cfg(target_family = "wasm")]
 fn main() {
     platform::crash::install();
+    lab::input::unicode::install_normalizer(platform::unicode::nfc);
     platform::worker::set_handler(|request| Box::pin(jobs::run(request)));
     if !platform::worker::is_worker() {
         leptos::mount::mount_to_body(components::app::App);

@@ -25,6 +25,7 @@ pub mod sound;
 pub mod storage;
 pub mod theme;
 pub mod timers;
+pub mod unicode;
 pub mod worker;
 
 fn window() -> web_sys::Window {

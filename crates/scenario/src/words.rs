@@ -1,6 +1,7 @@
 //! Small helpers for words. Keywords ignore case.
 
 use lab::commands::parse_duration;
+use lab::input::unicode::nfc;
 
 /// The text after a keyword, which may have several words.
 pub fn after<'a>(text: &'a str, keyword: &str) -> Option<&'a str> {
@@ -129,7 +130,7 @@ pub const fn is_invisible(character: char) -> bool {
     matches!(character, '\u{feff}' | '\u{200b}' | '\u{1a}')
 }
 
-/// Replaces typographic punctuation, and collapses spaces.
+/// Replaces typographic punctuation, composes accents, and collapses spaces. Names, keys and values are compared in this form.
 pub fn plain(text: &str) -> String {
     if text.is_ascii() && !text.contains('\u{1a}') {
         return text.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -142,5 +143,5 @@ pub fn plain(text: &str) -> String {
         .replace(['→', '⟶', '➔'], "->")
         .replace('↔', "<->")
         .replace(is_invisible, "");
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+    nfc(&text).split_whitespace().collect::<Vec<_>>().join(" ")
 }

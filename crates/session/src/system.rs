@@ -3,6 +3,7 @@
 //! `Entry::read_system` names a system's machines, so that each command stays on its machine through an edit.
 
 use lab::InputError;
+use lab::input::unicode::position_by_name;
 use sim::{Command, NodeId, Stamped};
 
 use crate::Session;
@@ -38,7 +39,7 @@ impl Run {
             let name = before.get(node.index())?;
             // A component's only machine is also the first of several.
             let is_first = |one: &str, other: &str| one.strip_suffix(" 1") == Some(other);
-            let same = after.iter().position(|other| other == name);
+            let same = position_by_name(&after, name, String::as_str);
             let index = same.or_else(|| after.iter().position(|other| is_first(other, name) || is_first(name, other)));
             let is_renamed = before.len() == after.len() && !before.contains(&after[node.index()]);
             index.map(|index| NodeId(index as u32)).or(is_renamed.then_some(node))

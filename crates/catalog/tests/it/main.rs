@@ -68,5 +68,6 @@ mod sweeps;
 mod systems;
 mod tour_assertions;
 mod tours;
+mod unicode_names;
 mod vector_clocks;
 mod views;

@@ -1,7 +1,7 @@
 //! Reads and validates a run's input: settings, names, sites and given state. Every error names its place.
 //!
 //! [`params`], [`names`], [`identifiers`], [`sites`], [`given`] and [`positions`] each hold one kind of input. [`text`] decodes
-//! files, [`json`] reads objects strictly, and all fail with an [`error::InputError`].
+//! files, [`unicode`] compares names, [`json`] reads objects strictly, and all fail with an [`error::InputError`].
 
 pub mod error;
 pub mod given;
@@ -13,3 +13,4 @@ pub mod positions;
 pub mod prose;
 pub mod sites;
 pub mod text;
+pub mod unicode;

@@ -2,6 +2,7 @@
 
 use lab::InputError;
 use lab::commands::ops::{ArgInfo, ArgKind, OpInfo};
+use lab::input::unicode::find_by_name;
 use serde_json::Value;
 use session::{Run, Session};
 
@@ -72,11 +73,9 @@ impl NodeNames {
         if name.is_empty() || self.nodes.iter().any(|node| node.id == name) {
             return None;
         }
-        let mut named = self.nodes.iter().filter(|node| node.name == name);
-        match (named.next(), named.next()) {
-            (Some(only), None) => Some(&only.id),
-            _ => None,
-        }
+        let found = find_by_name(&self.nodes, name, |node| &node.name)?;
+        let is_unique = self.nodes.iter().filter(|node| node.name == found.name).count() == 1;
+        is_unique.then_some(&found.id)
     }
 }
 

@@ -6,6 +6,7 @@ mod commands;
 mod spec;
 
 use lab::InputError;
+use lab::input::unicode::find_by_name;
 use serde_json::Value;
 use session::Run;
 
@@ -88,7 +89,7 @@ impl FigurePlan {
 
     /// Looks up one of the figure's own actions.
     pub fn action(&self, name: &str) -> Result<&FigureAction, InputError> {
-        if let Some((_, action)) = self.actions.iter().find(|(known, _)| known == name) {
+        if let Some((_, action)) = find_by_name(&self.actions, name, |(known, _)| known) {
             return Ok(action);
         }
         let own = self.actions.iter().map(|(known, _)| known.as_str());

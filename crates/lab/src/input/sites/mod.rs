@@ -16,6 +16,7 @@ pub use fault::{SiteFault, losses_of_crash, recognize};
 pub use probe::{ClientProgress, KeyQuorum, ProgressOf, SiteProbe};
 
 use crate::input::error::InputError;
+use crate::input::unicode::position_by_name;
 
 /// The most sites of a run.
 pub const SITES_MAX: usize = 5;
@@ -58,10 +59,10 @@ impl Sites {
         &self.list
     }
 
-    /// Finds a site by its name, ignoring case.
+    /// Finds a site by its name, ignoring case and the Unicode form.
     pub fn find(&self, name: &str) -> Result<usize, InputError> {
-        let found = self.list.iter().position(|site| site.name.to_lowercase() == name.to_lowercase());
-        found.ok_or_else(|| {
+        let names: Vec<String> = self.list.iter().map(|site| site.name.to_lowercase()).collect();
+        position_by_name(&names, &name.to_lowercase(), String::as_str).ok_or_else(|| {
             let known: Vec<&str> = self.list.iter().map(|site| site.name.as_str()).collect();
             InputError::unknown("", "site", name, &known)
         })
@@ -230,7 +231,8 @@ impl Sites {
         if crate::input::text::has_controls(name) {
             return Err(refusal("a site's name has a line break or a control character".to_owned()));
         }
-        if self.find(name).is_ok_and(|other| Some(other) != own) {
+        let taken = self.list.iter().position(|site| site.name.to_lowercase() == name.to_lowercase());
+        if taken.is_some() && taken != own {
             return Err(refusal(format!("there is already a site called {name}")));
         }
         Ok(name.to_owned())

@@ -2,6 +2,7 @@
 
 use algorithms::traffic::breaker::Rules;
 use algorithms::traffic::{Backoff, Jitter, Policy};
+use lab::input::unicode::{find_by_name, position_by_name};
 
 use super::value::{Result, Table, Value, suggestion};
 use super::{COUNT_MAX, find_component};
@@ -119,11 +120,12 @@ fn plain_call(components: &[Component], value: &Value<'_>) -> Result<Call> {
 /// Names may contain dots, so the longest name that fits wins.
 fn find_target<'a>(components: &'a [Component], value: &Value<'_>) -> Result<(&'a Component, RouteId)> {
     let target = value.text()?;
-    if let Some(callee) = components.iter().find(|component| component.name == target) {
+    let named = |name| find_by_name(components, name, |component| &component.name);
+    if let Some(callee) = named(target) {
         return Ok((callee, 0));
     }
-    let split = |component: &'a Component| Some((component, target.strip_prefix(&component.name)?.strip_prefix('.')?));
-    let Some((callee, route)) = components.iter().filter_map(split).max_by_key(|(callee, _)| callee.name.len()) else {
+    let split = |(dot, _): (usize, &str)| Some((named(&target[..dot])?, &target[dot + 1..]));
+    let Some((callee, route)) = target.rmatch_indices('.').find_map(split) else {
         let name = target.rsplit_once('.').map_or(target, |(name, _)| name);
         return find_component(components, name, value).map(|callee| (callee, 0));
     };
@@ -132,7 +134,7 @@ fn find_target<'a>(components: &'a [Component], value: &Value<'_>) -> Result<(&'
 
 pub(super) fn find_route(callee: &Component, route: &str, value: &Value<'_>) -> Result<RouteId> {
     let routes: Vec<&str> = callee.routes[1..].iter().map(|route| route.name.as_str()).collect();
-    match routes.iter().position(|name| *name == route) {
+    match position_by_name(&routes, route, |name| name) {
         Some(index) => Ok(index as RouteId + 1),
         None => {
             Err(value.error(format!("\"{}\" has no route \"{route}\"; {}", callee.name, suggestion(route, &routes))))

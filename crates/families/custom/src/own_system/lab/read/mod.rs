@@ -11,6 +11,7 @@ mod warnings;
 mod workload;
 
 use algorithms::traffic::Discipline;
+use lab::input::unicode::find_by_name;
 use sim::Named;
 use toml::de::{DeTable, DeValue};
 
@@ -242,7 +243,7 @@ fn assign_machines(system: &mut System, tables: &[Table<'_>]) -> Result<()> {
 
 /// Finds a component by a name that `value` contains.
 fn find_component<'a>(components: &'a [Component], name: &str, value: &Value<'_>) -> Result<&'a Component> {
-    components.iter().find(|component| component.name == name).ok_or_else(|| {
+    find_by_name(components, name, |component| &component.name).ok_or_else(|| {
         let names: Vec<&str> = components.iter().map(|component| component.name.as_str()).collect();
         value.error(format!("there is no component \"{name}\"; {}", suggestion(name, &names)))
     })

@@ -3,6 +3,7 @@
 //! Health checks get a warning if they take longer than their timeout. They also get one if they take a tenth of the workers or rate
 //! limit of their server, or of the workers of a server on their route.
 
+use lab::input::unicode::find_by_name;
 use view::duration;
 
 use super::check_cost;
@@ -166,7 +167,7 @@ impl Warnings<'_> {
         let system = self.system;
         let named = |key| {
             let name = field(event, key)?.as_text()?;
-            system.components.iter().find(|component| component.name == name)
+            find_by_name(&system.components, name, |component| &component.name)
         };
         if let (Some(one), Some(other)) = (named("on"), named("cut"))
             && !one.callees().contains(&other.index)
