@@ -73,7 +73,8 @@ test("a mistake is reported with its line and its cause", () => {
     [`caption = "${"🙂".repeat(301)}"`, 2, "has 301 characters"],
     ['caption = """\nat = 1\n"""\nat = "soon"', 5, "at: expected a time"],
     ['[[do]]\ndo = "heal-all"\n[[do]]\ndo = "heal-all"\nat = 3', 6, "do[1].at: expected a time"],
-    ['[try.a]\ndo = []\ncaption = "x"', 4, "move this line above"],
+    ['[try.a]\ndo = []\ncaption = "x"', 4, "an action has only do, at and until; above the first [table], caption would apply to the whole figure"],
+    ["[try.a]\ndo = []\nset = { nodes = 3 }", 4, 'change a setting with the command { do = "set"'],
     ["[try.play]\ndo = []", 2, "is built in"],
     [`do = [${'{ do = "heal-all" },'.repeat(200)}]`, 2, "too long for an address"],
   ]) {

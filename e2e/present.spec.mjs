@@ -77,12 +77,16 @@ test("two tabs have their own notes, with a timer", async ({ page, context }) =>
 test("mistakes in a talk file name the line, or the part and field", () => {
   for (const [text, error] of [
     ["format = 1\ntitle = ", /^line 2: /],
+    ["```toml\nformat = 1\n```", "line 1: the fence's own ``` line"],
     ["format = 2", "format: expected 1"],
     [talkOf(), "part: is missing"],
     ['audience = "javascript:alert(1)"', "audience: expected an http"],
     [talkOf('lab = "a"\ntour = "b"'), "part 1: needs exactly one"],
     [talkOf('lab = "a"', 'tour = "b"\nseed = 1'), "part 2: seed: unknown field"],
     [talkOf('lab = "a"\nat = 3'), "part 1: at: expected a time"],
+    [talkOf('lab = "a"\nset = { nodes = [3] }'), "part 1: set.nodes: expected a number, true, false or text"],
+    [talkOf("scenario = '''\nlab = 'a'\nsed = 1\n'''"), "part 1: scenario: line 2: sed: unknown field"],
+    [talkOf("scenario = '''\nlab = 'a'\nlens = 'log'\n'''"), "part 1: scenario: line 2: lens: is not available in a talk"],
     [talkOf('link = "https://example.org/"'), "part 1: link: expected a link"],
   ]) {
     expect(() => readTalk(text)).toThrow(error);
@@ -91,6 +95,22 @@ test("mistakes in a talk file name the line, or the part and field", () => {
   expect(readTalk(example("TALKS")).parts).toHaveLength(2);
   expect(readTalk(example("guides/give-a-talk")).parts).toHaveLength(2);
   expect(readTalk(example("TOURS")).parts).toHaveLength(1);
+});
+
+test("a talk takes a TOML fence, and the values and quotes that a fence takes", async ({ page }) => {
+  const fence = 'lab = "raft-election"\nnames = { n3 = "Rome" }\nset = { nodes = 3 }\ndo = [{ at = "600ms", do = "crash", node = "Rome" }]\nat = "500ms"\nuntil = "700ms"\nspeed = 1\ncaption = "Rome crashes."';
+  await present(page, "");
+  await openTalk(page, talkOf(`scenario = '''\n${fence}\n'''`, "lab = “hash-ring”\nset = { sample-data = false }\nspeed = 1"));
+  await expect(page.getByText("Rome crashes.").first()).toBeVisible();
+  await expect.poll(() => state(page)).toMatchObject({ time_us: 500_000, playing: false });
+  expect(await page.evaluate(() => netsplit.run())).toMatchObject({ names: { n3: "Rome" }, set: { nodes: 3 }, commands: [{ at_us: 600_000, do: "crash", node: "n3" }] });
+  await page.keyboard.press("n");
+  await expect.poll(() => state(page)).toMatchObject({ time_us: 700_000, playing: false });
+
+  await page.keyboard.press("n");
+  await expect.poll(() => state(page)).toMatchObject({ lab: "hash-ring", set: { "sample-data": "off" } });
+  await page.keyboard.press("n");
+  await expect.poll(async () => (await state(page)).time_us).toBeGreaterThan(1_000_000);
 });
 
 test("a talk that cannot be given is refused, and the run stays", async ({ page }) => {

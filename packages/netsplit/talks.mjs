@@ -1,9 +1,11 @@
 // Checks the tours and talks that go into a bundle, by playing them as the page will.
 import { readTalk } from "../../assets/addons/present/talk.js";
+import { parseFence } from "../embed/fence/parse.js";
+import { drawStill } from "../embed/still/draw.js";
 import { loadEngine } from "./engine.mjs";
 import { readText } from "./text.mjs";
 
-/** @typedef {{ tour?: string, link?: string, lab?: string, variant?: string, seed?: number, set?: Record<string, unknown> }} Part */
+/** @typedef {{ fence?: string, tour?: string, link?: string, lab?: string, variant?: string, seed?: number, set?: Record<string, unknown> }} Part */
 
 /**
  * The request for a picture of a part's first moment. A tour is planned to its end for that.
@@ -22,7 +24,7 @@ function requestFor({ tour, link, lab, variant, seed, set = {} }) {
 /** @type {(part: Part, labs: string[]) => Promise<void>} */
 async function checkPart(part, labs) {
   const engine = await loadEngine();
-  const { lab, scenario } = await engine({ ...requestFor(part), opening: true });
+  const { lab, scenario } = await (part.fence ? drawStill(engine, parseFence(part.fence), { opening: true }) : engine({ ...requestFor(part), opening: true }));
   const [failure] = scenario?.failures ?? [];
   if (failure) throw new Error(`line ${failure.line}: ${failure.message}`);
   if (labs.length > 0 && !labs.includes(lab)) throw new Error(`needs the lab ${lab}; add it to the list of labs`);

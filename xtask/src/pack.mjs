@@ -32,7 +32,7 @@ function stageCommand(stage) {
   const locked = Object.entries(JSON.parse(source("package-lock.json")).packages);
   // The lock file also lists each workspace and a link to it, and marks neither as `dev`.
   const dependencies = locked.filter(([path, { dev, link }]) => path.startsWith("node_modules/") && !dev && !link).map(([path]) => path);
-  for (const path of ["packages/netsplit", "packages/embed/fence", "packages/embed/still", "assets/addons/present/talk.js", "llms.txt", ...LICENSES, ...Object.values(SCRIPTS), ...dependencies]) {
+  for (const path of ["packages/netsplit", "packages/embed/fence", "packages/embed/still", "assets/addons/present/fence-part.js", "assets/addons/present/talk.js", "llms.txt", ...LICENSES, ...Object.values(SCRIPTS), ...dependencies]) {
     cpSync(join(ROOT, path), join(stage, path), { recursive: true });
   }
   rmSync(join(stage, "packages/netsplit/prepare.mjs"));

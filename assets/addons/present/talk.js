@@ -1,7 +1,9 @@
 // Reads a talk file and checks its shape. Whether its labs and tours work is for the page to say; see deck.js.
 import { parse } from "smol-toml";
-import { isScenario } from "../../../packages/embed/fence/parse.js";
+import { isScenario, settingText } from "../../../packages/embed/fence/parse.js";
+import { normalize, syntaxHint } from "../../../packages/embed/fence/source.js";
 import { toMicroseconds } from "../../../packages/embed/fence/time.js";
+import { partOfFence } from "./fence-part.js";
 
 const PARTS_MAX = 40;
 
@@ -47,14 +49,33 @@ function check(table, fields, where) {
 /** A scenario plays as a tour. Without a line feed, a single word would be the id of one. */
 const asTour = ({ scenario, ...part }) => (scenario ? { ...part, tour: `${scenario}\n` } : part);
 
+/** Whether a part's text is a TOML fence. Unlike a tour, it has no `[[step]]`. */
+const isFence = (text) => !isScenario(text) && !/^\s*\[\[\s*step/m.test(text);
+
+function readPart(part, where) {
+  const { scenario, ...rest } = part;
+  if (part.set) {
+    const settings = Object.entries(part.set).map(([key, value]) => [key, Number.isInteger(value) ? value : settingText(value, `${where}set.${key}`)]);
+    return { ...part, set: Object.fromEntries(settings) };
+  }
+  if (!scenario || !isFence(scenario)) return asTour(part);
+  try {
+    return { ...rest, ...partOfFence(scenario) };
+  } catch (error) {
+    throw new Error(`${where}scenario: ${error.message}`);
+  }
+}
+
 /** The talk in a text. Errors name the line, or the part and field. */
 export function readTalk(text) {
   if (isScenario(text)) return { parts: [asTour({ scenario: text })] };
+  const source = normalize(text);
   let table;
   try {
-    table = parse(text);
+    table = parse(source);
   } catch (error) {
-    throw new Error(`line ${error.line}: ${error.message.split("\n")[0].replace("Invalid TOML document: ", "")}`);
+    const hint = syntaxHint(source.split("\n")[error.line - 1] ?? "")?.replace("a figure is", "a talk is");
+    throw new Error(`line ${error.line}: ${hint ?? error.message.split("\n")[0].replace("Invalid TOML document: ", "")}`);
   }
   // A tour file is a talk of one part.
   if (table.lab && table.step && !table.part) return { parts: [{ tour: text }] };
@@ -67,5 +88,5 @@ export function readTalk(text) {
     if (kinds.length !== 1) throw new Error(`part ${index + 1}: needs exactly one of tour, lab, link, scenario`);
     check(part, KINDS[kinds[0]], `part ${index + 1}: `);
   });
-  return { ...about, parts: parts.map(asTour) };
+  return { ...about, parts: parts.map((part, index) => readPart(part, `part ${index + 1}: `)) };
 }

@@ -156,12 +156,12 @@ export async function* captureSlides(talk, { theme, base, hasNotes, signal, onPr
 
   let count = 0;
   for (const part of talk.parts) {
-    count += (await showPart(api, part, 0)).steps.length;
+    count += (await showPart(api, part, 0, view.netsplitFigure)).steps.length;
     await yieldToPage();
   }
   let done = 0;
   for (const [partIndex, part] of talk.parts.entries()) {
-    const { title, steps } = await showPart(api, part, 0);
+    const { title, steps } = await showPart(api, part, 0, view.netsplitFigure);
     for (const [index, step] of steps.entries()) {
       signal.throwIfAborted();
       onProgress(done++, count);

@@ -76,11 +76,20 @@ function check(value, [description, accepts], place) {
   if (!accepts(value)) throw new Error(`${place}: expected ${description}, found ${JSON.stringify(value)}`);
 }
 
+/**
+ * The advice for one of the figure's own fields in a `[try.NAME]`. The author may have meant it for either.
+ * @param {string} key
+ */
+function adviceForAction(key) {
+  const instead = key === "set" ? ', so change a setting with the command { do = "set", key = "NAME", value = VALUE }' : "";
+  return `an action has only do, at and until${instead}; above the first [table], ${key} would apply to the whole figure`;
+}
+
 /** @type {(fields: object, shapes: Record<string, Shape>, prefix: string) => void} */
 function checkFields(fields, shapes, prefix) {
   for (const [key, value] of Object.entries(fields)) {
     if (Object.hasOwn(shapes, key)) check(value, shapes[key], prefix + key);
-    else if (Object.hasOwn(FIELDS, key)) throw new Error(`${prefix}${key}: move this line above the first [table]`);
+    else if (Object.hasOwn(FIELDS, key)) throw new Error(`${prefix}${key}: ${adviceForAction(key)}`);
     else throw new Error(`${prefix}${key}: unknown field; expected one of ${Object.keys(shapes).join(", ")}`);
   }
 }
@@ -134,13 +143,21 @@ const asStrings = (fields) => Object.fromEntries(Object.entries(fields).flatMap(
 /** Percent-encodes a text. Half of a surrogate pair would make that throw. @param {string} text */
 const encode = (text) => encodeURIComponent(text.replace(/\p{Cs}/gu, "\ufffd"));
 
+/**
+ * A setting's value as an address has it.
+ * @type {(value: unknown, place: string) => string}
+ */
+export function settingText(value, place) {
+  check(value, ["a number, true, false or text", (value) => typeof value !== "object"], place);
+  if (typeof value === "boolean") return value ? "on" : "off";
+  return String(value);
+}
+
 /** @param {Record<string, any>} fields */
 function readQuery({ lab, tour, step, variant, seed, stage, lens, speed, set = {}, names = {} }) {
   const query = asStrings({ lab, tour, step, variant, seed, stage, lens, speed });
   for (const [key, value] of Object.entries(set)) {
-    check(value, ["a number, true, false or text", (value) => typeof value !== "object"], `set.${key}`);
-    if (typeof value === "boolean") query[`set.${key}`] = value ? "on" : "off";
-    else query[`set.${key}`] = String(value);
+    query[`set.${key}`] = settingText(value, `set.${key}`);
   }
   for (const [node, name] of Object.entries(names)) {
     check(name, TEXT, `names.${node}`);
