@@ -158,7 +158,7 @@ test("errors appear in place with their line, also those that only the app can f
   test.slow();
   await host.open(`<a href="#netsplit:gone:play">play</a>${fence("seed = 2\nlab: paxos")}`, `${baseURL}fence.js`);
   await expect(page.getByRole("alert")).toContainText(/line 2: .*not YAML/);
-  await expect(page.locator("a")).toHaveAttribute("data-netsplit-error", 'no figure has the id "gone"');
+  await expect(page.locator("a")).toHaveAttribute("data-netsplit-error", /^no figure has the id "gone"; /);
   await expect(page.locator("iframe")).toHaveCount(0);
   for (const [text, error] of [
     ['seed = 2\nlab = "rafting"', /line 2: lab: .*rafting/],

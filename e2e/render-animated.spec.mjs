@@ -162,6 +162,73 @@ test("--into leaves out unpublished posts, and removes the picture of one that b
   expect(cli("render docs --into out").stdout).toContain("1 removed");
 });
 
+test("--into leaves out the posts that their fields, their folders or their names hide", () => {
+  const secret = fence("raft: Acme, B, C\ncrash Acme\n");
+  const matter = (fields) => `---\n${fields}\n---\n`;
+  const hidden = {
+    "expired.md": matter("expiryDate: 2001-01-01"),
+    "never.md": matter("build:\n  render: never"),
+    "old-never.md": "+++\n[_build]\nrender = false\n+++\n",
+    "headless/index.md": matter("headless: true"),
+    "headless/part.md": "",
+    "zola.md": "+++\nrender = false\n+++\n",
+    "created.md": matter("date:\n  created: 2999-01-01"),
+    "unlisted.md": matter("unlisted: true"),
+    "eleventy.md": matter("permalink: false"),
+    "pelican.md": "Title: A: B\nStatus: draft\n",
+    "2999-01-01-post/index.md": "",
+    "_partial.md": "",
+    "cascade/deep/post.md": "",
+    "targeted/post.md": "",
+    "section/post.md": matter("draft: false"),
+    "quarto/post.qmd": "",
+    "material/post.md": "",
+  };
+  for (const [name, start] of Object.entries(hidden)) write(`docs/${name}`, `${start}\n${secret}`);
+  write("docs/_index.md", matter("cascade:\n  - build: { render: never }\n    target: { path: /targeted/** }"));
+  write("docs/cascade/_index.md", matter("cascade:\n  draft: true"));
+  write("docs/section/_index.md", "+++\ndraft = true\n+++\n");
+  write("docs/quarto/_metadata.yml", "draft: true\n");
+  write("docs/material/.meta.yml", "draft: true\n");
+  write("docs/cascade/public.md", `${matter("draft: false\nexpiryDate: 2999-01-01\ndate:\n  created: 2001-01-01")}${fence(OTHER)}`);
+
+  const { status, stderr } = cli("render docs docs/cascade/deep/post.md --into out");
+  expect(stderr.match(/(?<=^docs.)[^:]+(?=:\d+: skipped)/gm).map((name) => name.replaceAll("\\", "/")).sort()).toEqual(Object.keys(hidden).sort());
+  expect([status, pictures()]).toEqual([0, namesOf(OTHER)]);
+
+  write("docs/_partial.md", fence(STORY));
+  expect(cli("render docs docs/_partial.md --into out").status).toBe(0);
+  expect(pictures()).toEqual(namesOf(OTHER, STORY));
+});
+
+test("--into draws no fence in a part of a post that readers may not see", () => {
+  const secret = fence("raft: Acme, B, C\ncrash Acme\n");
+  const parts = [
+    ["md", "{% comment %}", "{% endcomment %}"],
+    ["md", "{%- comment -%}\n{% comment %}a{% endcomment %}", "{%- endcomment -%}"],
+    ["md", "{% if false %}\n{% if a %}b{% endif %}", "{% endif %}"],
+    ["md", "{#", "#}"],
+    ["md", "{{< comment >}}", "{{< /comment >}}"],
+    ["md", "<div>\n<!--", "-->\n</div>"],
+    ["md", "Text <!--", "-->"],
+    ["md", "%%", "%%"],
+    ["md", "````{comment}", "````"],
+    ["md", "{{ a | b: c }}\n\n{/*", "*/}"],
+    ["md", "Slide\n\n---\nhide: true\n---", "\n---"],
+    ["mdx", "<!--", "-->"],
+    ["mdx", "<Box>{/*", "*/}</Box>"],
+    ["qmd", "::: {.content-hidden}\n::: {.note}\n:::", ":::"],
+  ];
+  for (const [index, [ending, start, end]] of parts.entries()) {
+    write(`docs/${index}.${ending}`, `# Title {#id}\n\nWrite \`<!--\` for a comment.\n\n${start}\n${secret}${end}\n\n${fence(OTHER)}`);
+  }
+
+  const { status, stdout } = cli("render docs --into out --json");
+  const drawn = stdout.trim().split("\n").flatMap((line) => JSON.parse(line).picture ?? []);
+  expect([status, drawn]).toEqual([0, parts.map(() => pictureName(OTHER))]);
+  expect(pictures()).toEqual(namesOf(OTHER));
+});
+
 test("the published list names no file and no picture, also after it was written in format 1", () => {
   write("site/acme-outage/post.md", fence(STORY));
   write("site/gone.md", fence(OTHER));

@@ -133,6 +133,101 @@ test("in MDX, an indented fence is checked, and one in a comment is not", () => 
   expect(cli("check open.mdx")).toMatchObject({ status: 1, stderr: expect.stringMatching(/^open\.mdx:8: .*closing brace/) });
 });
 
+const BROKEN = fence("raft: A, B, C\ncrash Z\n");
+/** The lines that `check` reports for a file. */
+const reportedLines = (name, text) => {
+  write(name, text);
+  return [...cli(`check ${name}`).stderr.matchAll(/^\S+?:(\d+): (skipped)?/gm)].map(([, line, skipped]) => (skipped ? `${line} skipped` : Number(line)));
+};
+
+test("an MDX expression ends where its JavaScript does", () => {
+  for (const [text, lines] of [
+    [`{/* fix { here */}\n\n${BROKEN}\n{/* and } here */}\n`, [5]],
+    [`{/* fix { here */}\n\n${BROKEN}`, [5]],
+    [`{"{" && <b>x</b>}\n\n${BROKEN}`, [5]],
+    [`{/* }\n${BROKEN}*/}\n`, []],
+    [`<Box>{/*\n${BROKEN}*/}</Box>\n`, []],
+    [`export const tabs = [\n  { a: 1, b: 2 },\n];\n\n<Tabs values={[\n  { a: 1, b: 2 },\n]}>\n${BROKEN}</Tabs>\n`, [10]],
+    [`$$\n{x \\over y}\n$$\n\n${BROKEN}`, [7]],
+    [`<!--\n{ not JavaScript\n\n${BROKEN}-->\n${BROKEN}`, [11]],
+  ]) {
+    expect.soft(reportedLines("a.mdx", text), text).toEqual(lines);
+  }
+});
+
+test("the fences in Docusaurus's mdx-code-block are checked", () => {
+  for (const marker of ["````", "```"]) {
+    const text = `${marker}mdx-code-block\n<Tabs>\n${BROKEN}</Tabs>\n${marker}\n\n${BROKEN}`;
+    for (const name of ["a.md", "a.mdx"]) expect.soft(reportedLines(name, text), text).toEqual([5, 12]);
+  }
+});
+
+test("a .md file is read as MDX only if it has MDX's syntax", () => {
+  const indented = BROKEN.replace(/^(?=.)/gm, "    ");
+  for (const [text, lines] of [
+    [`<Tabs>\n  <TabItem>\n\n${indented}\n  </TabItem>\n</Tabs>\n`, [6]],
+    [`import A from "./a";\n\n${indented}`, [5]],
+    [`{/*\n${BROKEN}*/}\n`, []],
+    [`\`\`\`jsx\n<Tabs>\n\`\`\`\n\n${indented}`, ["5 skipped"]],
+    [`<Badge />\n\n{% raw %}\n\n${BROKEN}`, [7]],
+  ]) {
+    expect.soft(reportedLines("a.md", text), text).toEqual(lines);
+  }
+});
+
+test("a block that may be a figure is never passed over in silence", () => {
+  for (const [name, text, lines] of [
+    ["a.md", `<div>\n- ${BROKEN}</div>\n`, ["2 skipped"]],
+    ["a.md", `---\nNote: a rule, and no front matter\n\n${BROKEN}\n---\n`, ["4 skipped"]],
+    ["a.md", `{ not JavaScript }\n\n\`\`\`\`mdx-code-block\n${BROKEN}\`\`\`\`\n`, ["4 skipped"]],
+    ["a.mdx", '<CodeBlock language="netsplit">raft</CodeBlock>\n', ["1 skipped"]],
+    ["a.mdx", '{true &&\n<pre><code className="language-netsplit">raft</code></pre>}\n', ["2 skipped"]],
+  ]) {
+    expect.soft(reportedLines(name, text), text).toEqual(lines);
+  }
+});
+
+const WITH_BUTTONS = fence(`${TOML}id = "cut"\n[try."Z\u00fcrich"]\ndo = [{ do = "heal-all" }]\n`);
+
+test("a button that leads nowhere is an error, with the names that exist", () => {
+  const prose = [
+    "[a](#netsplit:cut:replay) [b](#netsplit:cut:Zu\u0308rich) [c](#netsplit:cut:Z%C3%BCrich)",
+    "[d](#netsplit:cut:Tokyo)",
+    '<button data-netsplit="cat:play">e</button>',
+    '<a href="#netsplit:cut">f</a>',
+    "`[g](#netsplit:code:play)` <!-- [h](#netsplit:comment:play) -->",
+    "",
+    "[i]: #netsplit:cut:100%",
+    "",
+    "```md\n[j](#netsplit:code:play)\n```",
+  ];
+  write("a.md", `${prose.join("\r\n")}\n${WITH_BUTTONS}`);
+  const { status, stdout, stderr } = cli("check a.md");
+  expect(stderr.trim().split("\n")).toEqual([
+    'a.md:2: button cut:Tokyo: unknown action "Tokyo"; expected one of Z\u00fcrich, play, pause, replay',
+    'a.md:3: button cat:play: no figure has the id "cat"; expected one of cut',
+    "a.md:4: button cut: name a figure and an action, as in #netsplit:split:heal",
+    'a.md:7: button cut:100%: unknown action "100%"; expected one of Z\u00fcrich, play, pause, replay',
+  ]);
+  expect([status, stdout]).toEqual([1, "1 file: 1 valid figure, 4 errors\n"]);
+  expect(reportedLines("b.md", `[a](#netsplit:cut:play)\n${WITH_BUTTONS}${WITH_BUTTONS}`)).toEqual([1]);
+});
+
+test("a button may name an element or an image, and is skipped if its figure may be in another file", () => {
+  write("a.netsplit", WITH_BUTTONS.replace(/^```.*\n/gm, ""));
+  expect(cli("render a.netsplit -o a.netsplit.svg").status).toBe(0);
+  for (const [figure, lines] of [
+    ['<netsplit-lab id="cut" lab="paxos"></netsplit-lab>', []],
+    ["![A cut](a.netsplit.svg)", [2]],
+    ['<img id="other" src="a.netsplit.svg">', [1, 2]],
+    ['<img id="cut" src="/site/a.netsplit.svg">', []],
+    ["![A cut](/site/a.netsplit.svg)", ["1 skipped", "2 skipped"]],
+    ["{% include figure.md %}", ["1 skipped", "2 skipped"]],
+  ]) {
+    expect.soft(reportedLines("a.md", `[a](#netsplit:cut:play)\n[b](#netsplit:cut:Tokyo)\n\n${figure}\n`), figure).toEqual(lines);
+  }
+});
+
 test("a copy keeps the encoding, the byte order mark and the line ends", () => {
   const text = `\ufeffZoë  \n\n${fence(STORY)}\n\tend`.replaceAll("\n", "\r\n");
   for (const encoding of ["utf8", "utf16le"]) {

@@ -1,15 +1,17 @@
 // `npx netsplit check`: finds the figures of some files, and has them checked.
 import { isScenario } from "../embed/fence/parse.js";
 import { forward } from "./author.mjs";
+import { checkButtons } from "./buttons.mjs";
 import { UsageError } from "./errors.mjs";
 import { fileName, readDocument, runFigures, unreadable } from "./figures.mjs";
 
 /**
- * The scenarios of a file, and the results for its other blocks, in the order of their lines.
+ * The scenarios of a file, and the results for its other blocks and its wrong buttons, in the order of their lines.
  * @param {string} path
  */
 async function readFigures(path) {
-  const { fences, ignored, isMarkdown } = await readDocument(path);
+  const document = await readDocument(path);
+  const { fences, ignored, isMarkdown } = document;
   const scenarios = fences.filter(({ text, isClosed }) => isClosed && isScenario(text));
   const results = await runFigures({ fences: fences.filter((fence) => !scenarios.includes(fence)), ignored }, {});
 
@@ -18,7 +20,7 @@ async function readFigures(path) {
     return { ...result, details: { lab, time_us, digest, caption, animated } };
   });
   const unchecked = scenarios.map(({ text, start }) => ({ scenario: text, line: start + 1, isFence: isMarkdown }));
-  return [...checked, ...unchecked].sort((a, b) => a.line - b.line);
+  return [...checked, ...unchecked, ...(await checkButtons(path, document))].sort((a, b) => a.line - b.line);
 }
 
 /**

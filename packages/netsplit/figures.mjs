@@ -1,8 +1,8 @@
 // Reads the figures of a scenario file or a Markdown file, runs them, and reports the results.
 import { FenceError, locateAll, parseFence } from "../embed/fence/parse.js";
 import { drawStill, isSvg, readSource, tourFile } from "../embed/still/draw.js";
+import { findInDialect } from "./dialect.mjs";
 import { loadEngine } from "./engine.mjs";
-import { findFences } from "./markdown.mjs";
 import { STANDARD_STREAM, readText } from "./text.mjs";
 
 /** @import { Engine } from "../embed/still/engine.js" */
@@ -86,15 +86,14 @@ export async function runFence(fence, options) {
  */
 export async function readDocument(path) {
   const { text, encode } = await readText(path);
-  const readBlocks = /\.mdx$/i.test(path) ? (await import("./mdx.mjs")).mdxBlocks : undefined;
-  const { fences, ignored } = /\.(netsplit|svg)$/i.test(path) ? { fences: [], ignored: [] } : findFences(text, readBlocks);
+  const { fences, ignored, prose } = /\.(netsplit|svg)$/i.test(path) ? { fences: [], ignored: [], prose: "" } : await findInDialect(path, text);
   if (fences.length > FENCES_MAX) throw new Error(`has ${fences.length} fences; the limit is ${FENCES_MAX}`);
   const isMarkdown = fences.length + ignored.length > 0 || MARKDOWN_NAME.test(path);
   if (!isMarkdown && !text.trim()) throw new Error("is empty");
-  if (isMarkdown) return { text, encode, isMarkdown, ignored, fences };
+  if (isMarkdown) return { text, encode, isMarkdown, ignored, prose, fences };
 
   const source = /\.svg$/i.test(path) || isSvg(text) ? await readSource(await loadEngine(), text) : text;
-  return { text, encode, isMarkdown, ignored, fences: [{ text: source, start: -1, end: Infinity, isClosed: true }] };
+  return { text, encode, isMarkdown, ignored, prose: "", fences: [{ text: source, start: -1, end: Infinity, isClosed: true }] };
 }
 
 /** @type {(document: { fences: Fence[], ignored: number[] }, options: DrawOptions, run?: typeof runFence) => Promise<Result[]>} */

@@ -1,11 +1,12 @@
 // `npx netsplit render --into`: draws the fences of Markdown files ahead, under the names by which fence.js finds them.
 import { readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { pictureName } from "../embed/fence/picture-name.js";
-import { whyUnpublished } from "./draft-posts.mjs";
+import { isPartial, whyUnpublished } from "./draft-posts.mjs";
 import { engineHash } from "./engine.mjs";
 import { UsageError } from "./errors.mjs";
 import { MARKDOWN_NAME, counted, readDocument, report, runFence, runFigures, unreadable, withPictureWarnings } from "./figures.mjs";
+import { hiddenPartAt } from "./hidden-parts.mjs";
 import { looseFence } from "./markdown.mjs";
 import { PictureCache, updatePictures } from "./picture-folder.mjs";
 import { sha256 } from "./rewrite.mjs";
@@ -62,22 +63,38 @@ const cachedRun = (cache, engine) => async (fence, options) => {
   return svg ? { line: Math.max(1, fence.start + 1), errors: [], reused: { fence, svg } } : runFence(fence, options);
 };
 
-/** @type {(path: string, options: DrawOptions, run: typeof runFence) => Promise<Result[]>} */
-async function drawFile(path, options, run) {
-  const document = await readDocument(path);
-  const starts = [...document.fences.map(({ start }) => start), ...document.ignored].sort((a, b) => a - b);
-  const skipped = document.isMarkdown && starts.length > 0 && whyUnpublished(path, document.text);
-  if (skipped) return starts.map((start) => ({ line: start + 1, errors: [], skipped }));
+/**
+ * The results for the blocks of a file that readers may not see.
+ * @type {(path: string, document: Awaited<ReturnType<typeof readDocument>>, operands: string[]) => Promise<Result[]>}
+ */
+async function skipHidden(path, { text, prose, isMarkdown, fences, ignored }, operands) {
+  const starts = [...fences.map(({ start }) => start), ...ignored];
+  if (!isMarkdown || starts.length === 0) return [];
 
-  const results = await runFigures(document, options, run);
+  const isUnnamedPartial = isPartial(path) && !operands.some((operand) => resolve(operand) === resolve(path));
+  const unpublished = (await whyUnpublished(path, text)) ?? (isUnnamedPartial ? "its name starts with _; to draw it, name the file" : undefined);
+  return starts.flatMap((start) => {
+    const part = hiddenPartAt(prose, start);
+    const skipped = unpublished ?? (part && `it is in ${part}`);
+    return skipped ? [{ line: start + 1, errors: [], skipped }] : [];
+  });
+}
+
+/** @type {(path: string, operands: string[], options: DrawOptions, run: typeof runFence) => Promise<Result[]>} */
+async function drawFile(path, operands, options, run) {
+  const document = await readDocument(path);
+  const hidden = await skipHidden(path, document, operands);
+  const isShown = (/** @type {number} */ start) => hidden.every(({ line }) => line !== start + 1);
+  const ignored = document.ignored.filter(isShown);
+  const results = await runFigures({ fences: document.fences.filter(({ start }) => isShown(start)), ignored }, options, run);
 
   // A spare picture does no harm, so a block that only some generators take for a fence gets one too, if it is valid.
-  for (const start of document.ignored) {
+  for (const start of ignored) {
     const fence = looseFence(document.text, start);
     const result = fence && (await run(fence, options));
     if ((result?.drawn || result?.reused) && result.errors.length === 0) results[results.findIndex(({ line }) => line === result.line)] = result;
   }
-  return results.map(withPictureName);
+  return [...results.map(withPictureName), ...hidden].sort((a, b) => a.line - b.line);
 }
 
 /**
@@ -97,7 +114,7 @@ export async function renderInto(operands, folder, options, json) {
   let errors = 0;
   let skipped = 0;
   for (const path of files) {
-    const results = await drawFile(path, options, run).catch(unreadable);
+    const results = await drawFile(path, operands, options, run).catch(unreadable);
     errors += report(path, results, json);
     skipped += results.filter((result) => result.skipped).length;
     for (const { picture, drawn, reused, warnings = [] } of results) {

@@ -14,24 +14,27 @@ import { blankOptions, readDirective } from "./myst.mjs";
 
 /**
  * @typedef {object} Block A part of a text that may be a figure, or may show one without being one.
- * @property {"fence" | "comment" | "listing"} type
+ * @property {"fence" | "comment" | "listing" | "indented"} type
  * @property {string} info
  * @property {string} content
  * @property {number} start
  * @property {number} end
  */
 
-/** Each captures a block's language: in a fence, a MyST directive, reStructuredText, a Hugo or Jekyll tag, and HTML. */
+/** Each captures a block's language: in a fence, a MyST directive, reStructuredText, a Hugo or Jekyll tag, HTML, and a component of MDX. */
 const BLOCK_STARTS = [
-  /^[\s>]*(?:`{3,}|~{3,})(.*)/,
+  /^(?:[\s>]|[-*+:]\s|\d+[.)]\s|<[^<>]*>)*(?:`{3,}|~{3,})([^`]*$)/,
   /^[\s>]*(?:`{3,}|~{3,}|:{3,})\s*\{(?:code|code-block|sourcecode)\}(.*)/,
   /^[\s>]*\.\. (?:code|code-block|sourcecode)::(.*)/,
   /^[\s>]*\{(?:\{[<%]|%)\s*highlight\s+"?(.*)/,
-  /^[\s>]*(?:<pre[^>]*>\s*)?<(?:pre|code)\s[^>]*?(?:class="(?:language-)?|data-lang(?:uage)?=")(?=netsplit)(.*)/i,
+  /^[\s>]*(?:<pre[^>]*>\s*)?<(?:pre|code)\s[^>]*?(?:class(?:Name)?="(?:language-)?|data-lang(?:uage)?=")(?=netsplit)(.*)/i,
+  /^[\s>]*<Code(?:Block)?\s[^>]*?lang(?:uage)?="(.*)/,
 ];
 /** Captures the rule and the text between the rules. A field comes first, apart from comments; otherwise `---` is a thematic break. */
 export const FRONT_MATTER = /^\s*(---|\+\+\+)[ \t]*([\r\n]+(?:#.*[\r\n]+)*(?:["']?[\w-]+["']? *[:=]|\[\w)[^]*?[\r\n])\1[ \t]*(?=[\r\n]|$)/;
 const MARKER = /`{3,}|~{3,}/;
+/** It may go on in the next line, but not in the next paragraph. */
+const CODE_SPAN = /(?<![`\\])(`{1,2})(?!`)(?:.|\n(?![ \t]*(?:\n|```)))*?(?<!`)\1(?!`)/g;
 
 /** @param {string} text */
 const linesOf = (text) => text.split(/(?<=\n|\r(?!\n))/);
@@ -53,6 +56,7 @@ function markdownBlocks(text) {
     if (!map) continue;
     const block = { info, content, start: map[0], end: map[1] };
     if (type === "fence") blocks.push({ ...block, type });
+    else if (type === "code_block") blocks.push({ ...block, type: "indented" });
     else if (type === "html_block" && /^\s*<!--/.test(content)) blocks.push({ ...block, type: "comment" });
     else if (type === "html_block" && /^\s*<pre/.test(content)) blocks.push({ ...block, type: "listing" });
   }
@@ -61,12 +65,14 @@ function markdownBlocks(text) {
 
 /**
  * Also returns the indexes of `ignored` lines: they start no fence here, but some generators may take them for one.
+ * `prose` is the text with the same line numbers, but without its code.
  * @param {string} text
  * @param {(text: string) => Block[]} readBlocks The parser of the text's dialect.
  */
 export function findFences(text, readBlocks = markdownBlocks) {
   const body = text.replace(FRONT_MATTER, (matter) => matter.replace(/[^\r\n]/g, " "));
-  const unexplained = linesOf(body);
+  const unexplained = linesOf(text);
+  const prose = linesOf(text).map((line) => line.replace(/[\r\n]+$/, ""));
   /** @type {Fence[]} */
   const fences = [];
 
@@ -75,11 +81,19 @@ export function findFences(text, readBlocks = markdownBlocks) {
     for (const { type, info, content, ...lines } of readBlocks(markdown)) {
       const start = firstLine + lines.start;
       const end = firstLine + lines.end;
+      if (type === "indented") {
+        // Some generators have no indented code, so a fence in it stays unexplained.
+        if (!unexplained.slice(start, end).some(startsBlock)) prose.fill("", start, end);
+        continue;
+      }
       if (type !== "fence") {
         // A comment or a listing may show a fence. The listing itself may be a figure.
         unexplained.fill("", type === "listing" && startsBlock(unexplained[start]) ? start + 1 : start, end);
         continue;
       }
+
+      // Only the reader of MDX looks into this block.
+      if (info.trim() === "mdx-code-block") continue;
 
       const directive = readDirective(info);
       const isFigure = isFigureLanguage(directive?.body === "code" ? directive.argument : info);
@@ -87,13 +101,18 @@ export function findFences(text, readBlocks = markdownBlocks) {
         const isClosed = end - start === (content ? linesOf(content).length : 0) + 2;
         fences.push({ text: directive?.body === "code" ? blankOptions(content) : content, start, end, isClosed });
       }
-      if (isFigure || !directive || directive.body === "code") unexplained.fill("", start, end);
-      else if (directive.body === "markdown") search(content, start + 1);
+      if (isFigure || !directive || directive.body === "code") {
+        unexplained.fill("", start, end);
+        prose.fill("", start, end);
+      } else if (directive.body === "markdown") {
+        search(content, start + 1);
+      }
     }
   }
 
   search(body, 0);
-  return { fences, ignored: unexplained.flatMap((line, index) => (startsBlock(line) ? [index] : [])) };
+  const ignored = unexplained.flatMap((line, index) => (startsBlock(line) ? [index] : []));
+  return { fences, ignored, prose: prose.join("\n").replace(CODE_SPAN, (span) => span.replace(/[^\n]/g, " ")) };
 }
 
 /**

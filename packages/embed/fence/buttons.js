@@ -1,7 +1,7 @@
 // Buttons in the prose: a link to `#netsplit:FIGURE:ACTION`, or any element with `data-netsplit="FIGURE:ACTION"`.
 import { findSlide } from "../deck/adapters.js";
+import { resolveTarget, targetIn } from "./button-target.js";
 import { actionsOf } from "./figure.js";
-import { BUILT_IN_ACTIONS } from "./parse.js";
 import { storyOf } from "./stories.js";
 
 /** In slides, Pandoc and Quarto rewrite `#netsplit:` to `#/netsplit:`. */
@@ -19,15 +19,11 @@ function isOnStaticSlide(element) {
 
 /** @param {Element} button */
 function targetOf(button) {
-  const text = button.getAttribute("data-netsplit") ?? decodeURIComponent(button.getAttribute("href")?.split(/#\/?netsplit:/)[1] ?? "");
-  const [id, action] = text.split(":");
-  if (!id || !action) throw new Error("name a figure and an action, as in #netsplit:split:heal");
+  const target = button.getAttribute("data-netsplit") ?? targetIn(button.getAttribute("href") ?? "");
   // Not getElementById: a heading may have the same id.
-  const labs = [...document.querySelectorAll("netsplit-lab")].filter((lab) => lab.id === id && !isOnStaticSlide(lab));
-  if (labs.length !== 1) throw new Error(`${labs.length > 1 ? "more than one" : "no"} figure has the id "${id}"`);
-  const known = actionsOf(labs[0])?.concat(BUILT_IN_ACTIONS);
-  if (known && !known.includes(action)) throw new Error(`unknown action "${action}"; expected one of ${known.join(", ")}`);
-  return { lab: labs[0], action };
+  const labs = [...document.querySelectorAll("netsplit-lab")].filter((lab) => !isOnStaticSlide(lab));
+  const { figure, action } = resolveTarget(target, labs.map((lab) => ({ lab, id: lab.id, actions: actionsOf(lab) })));
+  return { lab: figure.lab, action };
 }
 
 /** Gives each button its role, and marks those that lead nowhere. */
