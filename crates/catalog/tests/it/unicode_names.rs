@@ -56,7 +56,7 @@ fn a_caption_stays_as_it_was_typed() {
 #[test]
 fn a_system_finds_its_components_and_routes_and_keeps_its_text() {
     let template = "[client.C]\nrate = 20\ncalls = ['$USED', '$USED.$USED']\n\
-                    [service.'$DECLARED']\nroute.'$DECLARED' = ['D']\n[database.D]\n\
+                    [service.'$DECLARED']\ncalls = ['D']\nroute.'$DECLARED' = ['D']\n[database.D]\n\
                     [[event]]\nat = '1s'\non = '$USED'\ndown = true\n";
     let run = |declared, used| read(&json!({"lab": "own-system", "system": fill(template, declared, used)}));
     for (declared, used) in MIXED {

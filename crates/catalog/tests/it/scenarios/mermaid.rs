@@ -75,6 +75,6 @@ fn a_hash_that_begins_no_entity_begins_a_comment() {
 fn a_hash_stays_in_an_id_and_in_a_quoted_title() {
     let text = "---\ntitle: \"Bug #7\" # Acme\n---\nsequenceDiagram\nparticipant N#1\nN#1->>N #2: order #35;3";
     assert_eq!(compile(text).title, "Bug #7");
-    assert_eq!(captions(text), ["N#1 sends order #3 to N #2."]);
+    assert_eq!(captions(text), ["N#1 sends “order #3” to N #2."]);
     assert_eq!(scenario::for_readers(text).unwrap(), text.replace(" # Acme", ""));
 }
