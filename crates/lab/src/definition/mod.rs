@@ -85,6 +85,8 @@ impl<L: Lab> Copy for LabContext<'_, L> {}
 pub enum RoleChange {
     /// The node takes charge, with this term or other number.
     Holds(u64),
+    /// Like [`Self::Holds`], with the negative of this number. A number that comes from a wall clock can be negative.
+    HoldsNegative(u64),
     /// The node becomes a candidate, with this number.
     Seeks(u64),
     /// The node is no longer in charge or a candidate.

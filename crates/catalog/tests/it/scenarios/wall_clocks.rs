@@ -88,3 +88,10 @@ fn a_clock_that_is_behind_at_the_start_shows_a_negative_time() {
         assert!(texts(&svg).iter().any(|text| text.contains(reading)), "{:?}", texts(&svg));
     }
 }
+
+#[test]
+fn the_timeline_shows_a_negative_token_with_its_sign() {
+    let story = "distributed-lock clock-based-version: Ann, Ben\nstore: Redis\nclock Redis -500s\nAnn acquires lock";
+    let bands = super::last_picture(story).strip().bands;
+    assert!(bands.iter().any(|band| band.label.starts_with("Ann · token -4")), "{bands:?}");
+}

@@ -238,7 +238,10 @@ impl Lab for LockLab {
 
     fn role_change(note: &Note) -> Option<RoleChange> {
         match *note {
-            Note::Acquired(_, token) => Some(RoleChange::Holds(token.number().unsigned_abs())),
+            Note::Acquired(_, token) => {
+                let holds = if token.number() < 0 { RoleChange::HoldsNegative } else { RoleChange::Holds };
+                Some(holds(token.number().unsigned_abs()))
+            }
             Note::Released | Note::Lost => Some(RoleChange::Ends),
             _ => None,
         }

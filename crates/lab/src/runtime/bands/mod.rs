@@ -41,6 +41,7 @@ struct RoleSpan {
     /// The first and last term. They differ for a candidate in several consecutive elections.
     first_term: u64,
     last_term: u64,
+    is_negative: bool,
     from_step: u64,
     from_us: u64,
 }
@@ -215,7 +216,7 @@ impl Spans {
     fn change(&mut self, node: NodeId, change: RoleChange, At { step, time_us }: At) -> Option<ClosedSpan> {
         let index = self.open.iter().position(|span| span.node == node);
         let (kind, number) = match change {
-            RoleChange::Holds(number) => (BandKind::Holder, number),
+            RoleChange::Holds(number) | RoleChange::HoldsNegative(number) => (BandKind::Holder, number),
             RoleChange::Seeks(number) => (BandKind::Contender, number),
             RoleChange::Ends => return index.map(|index| self.end(index, step, time_us)),
         };
@@ -235,6 +236,7 @@ impl Spans {
             kind,
             first_term: number,
             last_term: number,
+            is_negative: matches!(change, RoleChange::HoldsNegative(_)),
             from_step: step,
             from_us: time_us,
         });
@@ -274,7 +276,7 @@ impl Spans {
 }
 
 fn band(span: &RoleSpan, to: Option<(u64, u64)>, names: &Names, words: &Roles) -> Band {
-    let RoleSpan { node, kind, first_term: first, last_term: last, from_step, from_us } = *span;
+    let RoleSpan { node, kind, first_term: first, last_term: last, is_negative, from_step, from_us } = *span;
     let name = names.of(node);
     let Roles { number, holds, seeks, .. } = words;
     let activity = match kind {
@@ -284,6 +286,7 @@ fn band(span: &RoleSpan, to: Option<(u64, u64)>, names: &Names, words: &Roles) -
     let activity = if activity.is_empty() { String::new() } else { format!(" {activity}") };
     let label = match kind {
         BandKind::Merged => "many changes".to_owned(),
+        _ if is_negative => format!("{name}{activity} · {number} -{last}"),
         _ if first == last => format!("{name}{activity} · {number} {last}"),
         _ => format!("{name}{activity} · {number}s {first}–{last}"),
     };
@@ -303,6 +306,7 @@ mod tests {
             kind: BandKind::Holder,
             first_term: 1,
             last_term: 1,
+            is_negative: false,
             from_step: from,
             from_us: from * 10,
         };
