@@ -47,6 +47,14 @@ test("a run with settings and commands has the command line's figures, and its h
   expect(cli("run", await page.evaluate(() => netsplit.shareUrl()), "--for", "1s")[0].metrics["downtime-ms"]).toBe(wanted.max);
 });
 
+test("the command keeps the sites of a run without commands", async ({ page }) => {
+  await open(page, "?lab=raft-election&lens=metrics&paused=1");
+  const sites = [{ name: "Frankfurt", servers: ["n1", "n2", "n3"] }, { name: "Dublin", servers: ["n4", "n5"], latency_us: { Frankfurt: 12000 } }];
+  await page.evaluate((sites) => netsplit.load({ lab: "raft-election", seed: 1, sites }), sites);
+  const wanted = await expectFiguresOfCli(await statistics(page), "first-leader-ms");
+  expect(wanted.run.sites).toHaveLength(2);
+});
+
 test("another lab: results come in live, Stop and Escape end the worker, and a missing worker is reported", async ({ page, context, complaints }) => {
   complaints.allow(/Failed to load/);
   await context.route(/statistics-worker/, (route) => route.fulfill({ status: 404, body: "gone" }));

@@ -9,9 +9,12 @@ const FIGURES = Object.entries({ min: "Min", p5: "p5", p50: "Median", mean: "Mea
 const SEEDS = [100, 1000, 10_000];
 const SECONDS = [1, 2, 5, 10, 30, 60, 300];
 
+/** The fields of a run that do not affect a sweep. */
+const IGNORED_FIELDS = ["format", "engine", "revision", "seed", "names", "layout"];
+
 /** How the command line is told the open run. */
-function runArguments(netsplit, { lab, variant, set, commands, system }) {
-  if (commands.length === 0 && !system) return [lab, `--variant ${variant}`, ...Object.entries(set).map(([key, value]) => `--set ${key}=${value}`)].join(" ");
+function runArguments(netsplit, { lab, variant, set, commands, ...rest }) {
+  if (commands.length === 0 && Object.keys(rest).every((field) => IGNORED_FIELDS.includes(field))) return [lab, `--variant ${variant}`, ...Object.entries(set).map(([key, value]) => `--set ${key}=${value}`)].join(" ");
   try {
     return new URL(netsplit.shareUrl()).hash.slice(1);
   } catch {
