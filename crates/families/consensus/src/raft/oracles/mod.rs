@@ -58,7 +58,7 @@ pub struct RaftMetrics {
     pub operations: u64,
     /// The time until the first leader was elected.
     pub first_leader_ms: u64,
-    /// The length of the latest period without a leader. A cut-off or paused leader still counts as a leader.
+    /// The length of the latest period without a leader that runs and reaches a majority.
     pub downtime_ms: u64,
 }
 
@@ -130,8 +130,7 @@ impl RaftOracle {
         self.elections.candidate_count()
     }
 
-    /// Returns the lengths of the first and the latest period without a leader. A cut-off or paused leader still counts
-    /// as a leader.
+    /// Returns the lengths of the first and the latest period without a leader that runs and reaches a majority.
     #[must_use]
     pub const fn outages_us(&self) -> (u64, u64) {
         (self.outages.first_us, self.outages.latest_us)
@@ -188,7 +187,7 @@ impl Observer<Raft> for RaftOracle {
         }
 
         self.consistency.observe(board, at, record);
-        self.outages.advance_to(record.time_us, self.transitions.has_leader());
+        self.outages.observe(record.time_us, world);
         self.transitions.observe(record, world);
         self.liveness.observe(board, at, record, world);
     }

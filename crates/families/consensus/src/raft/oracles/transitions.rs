@@ -51,10 +51,6 @@ impl Transitions {
         u64::from(self.counts[from as usize][to as usize])
     }
 
-    pub(super) fn has_leader(&self) -> bool {
-        self.states.contains(&Some(ServerState::Leader))
-    }
-
     /// Returns a server's state according to its notes.
     #[cfg(test)]
     pub(super) fn state_of(&self, node: NodeId) -> Option<ServerState> {
