@@ -15,7 +15,15 @@ use crate::input::params::{ParamInfo, Setting, Shape, number};
 /// Declares the correct variant. `summary` explains why it is correct.
 #[must_use]
 pub const fn correct(summary: &'static str) -> VariantInfo {
-    VariantInfo { id: "correct", title: "Correct", summary, kind: VariantKind::Correct, overrides: &[], flaw: &[] }
+    VariantInfo {
+        id: "correct",
+        title: "Correct",
+        summary,
+        kind: VariantKind::Correct,
+        overrides: &[],
+        flaw: &[],
+        ignored: &[],
+    }
 }
 
 /// Declares a variant with a bug that an oracle detects.
@@ -28,6 +36,7 @@ pub const fn bug(flag: Flag) -> VariantInfo {
         kind: VariantKind::Bug,
         overrides: &[],
         flaw: &[],
+        ignored: &[],
     }
 }
 

@@ -35,7 +35,7 @@ use crate::input::sites::SiteProbe;
 /// The static description of a lab.
 ///
 /// - A variant is a `bug` if a check catches it, and a `cost` if it only performs worse. If its flaw is a setting, mark
-///   that with [`VariantInfo::with_flaw`].
+///   that with [`VariantInfo::with_flaw`]. If its code disables a setting, name that with [`VariantInfo::ignoring`].
 /// - Restrict an operation with `.sent_to(&["n1"])` and `at_most`. Other nodes then never get it. Mark a harmful one
 ///   with `.fault()`, so that it counts against a challenge's budget.
 #[derive(Clone, Copy, Debug)]
@@ -347,6 +347,8 @@ pub struct VariantInfo {
     /// The keys of the overrides that are the flaw itself. The others only set its scene, so a comparison gives them to the
     /// correct variant too.
     pub flaw: &'static [&'static str],
+    /// The keys of the settings that have no effect in this variant. They get no control, which would contradict it.
+    pub ignored: &'static [&'static str],
 }
 
 impl VariantInfo {
@@ -360,6 +362,12 @@ impl VariantInfo {
     #[must_use]
     pub const fn with_flaw(self, flaw: &'static [&'static str]) -> Self {
         Self { flaw, ..self }
+    }
+
+    /// Names the settings that have no effect in this variant.
+    #[must_use]
+    pub const fn ignoring(self, ignored: &'static [&'static str]) -> Self {
+        Self { ignored, ..self }
     }
 }
 

@@ -42,7 +42,7 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("A leader steps down before its session can expire, and the database rejects old tokens."),
-        bug(Bugs::NO_FENCING),
+        bug(Bugs::NO_FENCING).ignoring(&["fencing"]),
         bug(Bugs::TRUSTS_LOCAL_CLOCK),
         bug(Bugs::IGNORES_SESSION_LOSS),
     ],

@@ -40,7 +40,7 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("Replicas apply commands in log order, and take the time from the command."),
-        bug(Bugs::READS_THE_CLOCK),
+        bug(Bugs::READS_THE_CLOCK).ignoring(&["local-clock"]),
         bug(Bugs::OWN_ORDER),
     ],
     params: &[

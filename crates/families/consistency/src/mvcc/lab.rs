@@ -49,7 +49,7 @@ const fn level(
     summary: &'static str,
     overrides: &'static [(&'static str, Setting)],
 ) -> VariantInfo {
-    VariantInfo { id, title, summary, kind: VariantKind::Cost, overrides, flaw: &["isolation"] }
+    VariantInfo { id, title, summary, kind: VariantKind::Cost, overrides, flaw: &["isolation"], ignored: &[] }
 }
 
 /// The lab.

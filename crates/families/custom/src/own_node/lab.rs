@@ -42,6 +42,7 @@ macro_rules! template {
             kind: VariantKind::Bug,
             overrides: OVERRIDES,
             flaw: &[],
+            ignored: &[],
         }
     }};
 }

@@ -50,8 +50,10 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("The connector saves its offset only after the copy has the changes, and the copy ignores repeats."),
-        bug(Bugs::POLL_BY_TIMESTAMP).with(&[("scenario", Setting::number(Workload::Script as u64))]),
-        bug(Bugs::NO_ORDER_BY).with(&[
+        bug(Bugs::POLL_BY_TIMESTAMP)
+            .ignoring(&["capture"])
+            .with(&[("scenario", Setting::number(Workload::Script as u64))]),
+        bug(Bugs::NO_ORDER_BY).ignoring(&["capture"]).with(&[
             ("capture", Setting::number(Capture::Poll as u64)),
             ("poll-ms", Setting::number(3_000)),
             ("batch-rows", Setting::number(2)),

@@ -46,7 +46,7 @@ static INFO: LabInfo = LabInfo {
     variants: &[
         correct("A query waits until its read model has the version that it needs, and each update is atomic."),
         bug(Bugs::SHARED_MAP).with(WAITING),
-        bug(Bugs::NO_VERSION_WAIT).with(WAITING),
+        bug(Bugs::NO_VERSION_WAIT).ignoring(&["wait-for-version"]).with(WAITING),
     ],
     params: &[
         param(Config::CLIENTS),

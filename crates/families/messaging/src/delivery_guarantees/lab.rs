@@ -56,7 +56,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         correct("The receiver acknowledges after it enqueues, leases expire, and each guarantee keeps its promise."),
         bug(Bugs::ACK_BEFORE_ENQUEUE),
         bug(Bugs::DEQUEUE_BEFORE_WORK),
-        bug(Bugs::LOST_PROCESSING_LEASE),
+        bug(Bugs::LOST_PROCESSING_LEASE).ignoring(&["lease-ms"]),
         bug(Bugs::DEDUP_BY_RESULT),
     ],
     params: &[

@@ -56,7 +56,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     variants: &[
         correct("Each group has its own offsets, commits after the work, and fences old generations."),
         bug(Bugs::ONE_CHANNEL_FOR_TWO).with(&[("groups", Setting::number(2))]),
-        bug(Bugs::STARTS_AT_NEWEST),
+        bug(Bugs::STARTS_AT_NEWEST).ignoring(&["durable"]),
         bug(Bugs::COMMITS_BEFORE_WORK),
         bug(Bugs::NO_GENERATION_CHECK),
         bug(Bugs::UNCLEAN_ELECTION).with(&[

@@ -48,9 +48,9 @@ static INFO: LabInfo = LabInfo {
     variants: &[
         correct("Consumers acknowledge after the work. The buffer, the prefetch and the deliveries all have limits."),
         bug(Bugs::AUTO_ACK),
-        bug(Bugs::REQUEUES_FOREVER),
-        cost(Bugs::GREEDY_PREFETCH),
-        cost(Bugs::UNBOUNDED_BUFFER),
+        bug(Bugs::REQUEUES_FOREVER).ignoring(&["max-deliveries"]),
+        cost(Bugs::GREEDY_PREFETCH).ignoring(&["prefetch"]),
+        cost(Bugs::UNBOUNDED_BUFFER).ignoring(&["buffer"]),
         bug(Bugs::CLAIMS_WITHOUT_TRANSACTION).with(&[("source", Setting::number(Source::Table as u64))]),
     ],
     params: &[

@@ -47,7 +47,7 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("The primary takes snapshots and archives its log. The store tests each backup by restoring it."),
-        bug(Bugs::REPLICA_AS_BACKUP),
+        bug(Bugs::REPLICA_AS_BACKUP).ignoring(&["restore-from", "backup-every-ms", "corrupt-percent", "archive-log"]),
         bug(Bugs::NEVER_TESTED).with(&[("corrupt-percent", Setting::number(100))]),
         bug(Bugs::INCONSISTENT_COPY),
     ],

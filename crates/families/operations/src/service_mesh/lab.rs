@@ -26,6 +26,7 @@ const RETRIES_TWICE: VariantInfo = VariantInfo {
     kind: VariantKind::Cost,
     overrides: &[("app-tries", Setting::number(3)), ("mesh-tries", Setting::number(3))],
     flaw: &["app-tries", "mesh-tries"],
+    ignored: &[],
 };
 
 static INFO: LabInfo = LabInfo {

@@ -43,7 +43,7 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("Pieces are joined only on overlaps that are too long to match by chance."),
-        bug(Bugs::SHORT_OVERLAP),
+        bug(Bugs::SHORT_OVERLAP).ignoring(&["min-overlap"]),
     ],
     params: &[
         param(Config::WORKERS),

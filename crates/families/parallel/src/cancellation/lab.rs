@@ -52,7 +52,7 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("Tasks check for cancellation, and the request waits for all of them and reports the first error."),
-        bug(Bugs::IGNORES_CANCEL),
+        bug(Bugs::IGNORES_CANCEL).ignoring(&["check-every-ms"]),
         bug(Bugs::ERROR_LOST_IN_SELECT),
     ],
     params: &[

@@ -51,9 +51,11 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("All philosophers follow the strategy that you choose. Memory is sequentially consistent."),
-        bug(Bugs::ALL_LEFT_FIRST).with(&[MANY_MEALS]),
-        bug(Bugs::POLITE_RETRY).with(&[("scheduler", Setting::number(Scheduler::RoundRobin as u64))]),
-        bug(Bugs::ARBITER_SEATS_ALL).with(&[MANY_MEALS]),
+        bug(Bugs::ALL_LEFT_FIRST).ignoring(&["strategy"]).with(&[MANY_MEALS]),
+        bug(Bugs::POLITE_RETRY)
+            .ignoring(&["strategy"])
+            .with(&[("scheduler", Setting::number(Scheduler::RoundRobin as u64))]),
+        bug(Bugs::ARBITER_SEATS_ALL).ignoring(&["strategy"]).with(&[MANY_MEALS]),
     ],
     params: &[
         param(Settings::PHILOSOPHERS),

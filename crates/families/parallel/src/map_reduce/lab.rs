@@ -59,7 +59,7 @@ static INFO: LabInfo = LabInfo {
         correct("The coordinator commits one attempt per task, and reruns the maps whose output was on a dead worker."),
         bug(Bugs::DOUBLE_COUNTS_RETRIES).with(&[("straggler", Setting::number(10))]),
         bug(Bugs::KEEPS_LOST_MAP_OUTPUT).with(&[("dead-after-ms", Setting::number(400))]),
-        cost(Bugs::NO_BACKUPS).with(&[("straggler", Setting::number(10))]),
+        cost(Bugs::NO_BACKUPS).ignoring(&["backups"]).with(&[("straggler", Setting::number(10))]),
     ],
     params: &[
         param(Config::JOB),

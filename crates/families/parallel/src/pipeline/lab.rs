@@ -56,7 +56,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         correct("Channels are bounded, and the last worker of each stage closes its output."),
         bug(Bugs::REPEATS_LAST),
         bug(Bugs::NEVER_CLOSES),
-        cost(Bugs::UNBOUNDED),
+        cost(Bugs::UNBOUNDED).ignoring(&["buffer"]),
     ],
     params: &[
         param(Config::ITEMS),

@@ -60,6 +60,7 @@ static INFO: LabInfo = LabInfo {
                 ("key-pattern", Setting::number(KeyPattern::Timestamp as u64)),
             ],
             flaw: &["strategy"],
+            ignored: &[],
             ..cost(Flag {
                 name: "timestamp-key",
                 title: "range-shards on a timestamp",
@@ -69,6 +70,7 @@ static INFO: LabInfo = LabInfo {
         VariantInfo {
             overrides: &[("strategy", Setting::number(Strategy::Modulo as u64)), ("shards", Setting::number(3))],
             flaw: &["strategy"],
+            ignored: &[],
             ..cost(Flag {
                 name: "modulo-resize",
                 title: "reshards with modulo hashing",

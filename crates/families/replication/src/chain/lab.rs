@@ -47,7 +47,7 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("A write commits when it reaches the tail, and reads return only committed versions."),
-        bug(Bugs::READS_ANYWHERE),
+        bug(Bugs::READS_ANYWHERE).ignoring(&["craq"]),
         bug(Bugs::ACKS_AT_HEAD),
         bug(Bugs::NO_FENCING),
         bug(Bugs::UNSAVED_WRITES),

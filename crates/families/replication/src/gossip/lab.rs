@@ -64,6 +64,7 @@ static INFO: LabInfo = LabInfo {
                 ("anti-entropy-every-ms", Setting::number(0)),
             ],
             flaw: &["anti-entropy-every-ms"],
+            ignored: &[],
         },
         bug(Bugs::BLIND_OVERWRITE),
         bug(Bugs::HOLDS_LOCK_WHILE_CALLING).with(&[("latency-ms", Setting { low: 300, high: 500 })]),

@@ -52,8 +52,10 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("Writes carry version vectors, so servers can detect concurrent ones."),
-        bug(Bugs::LWW_WITH_SKEW).with(&[("conflicts", Setting::number(Conflicts::LastWriteWins as u64))]),
-        bug(Bugs::COUNTER_CALLED_VECTOR_CLOCK),
+        bug(Bugs::LWW_WITH_SKEW)
+            .ignoring(&["conflicts"])
+            .with(&[("conflicts", Setting::number(Conflicts::LastWriteWins as u64))]),
+        bug(Bugs::COUNTER_CALLED_VECTOR_CLOCK).ignoring(&["conflicts", "merge"]),
         bug(Bugs::MERGES_BY_UNION).with(&[
             ("conflicts", Setting::number(Conflicts::Merge as u64)),
             ("merge", Setting::number(MergeFunction::Words as u64)),

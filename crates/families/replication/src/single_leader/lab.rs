@@ -84,6 +84,7 @@ static INFO: LabInfo = LabInfo {
             kind: VariantKind::Cost,
             overrides: &[("mode", Setting::number(Mode::Async as u64))],
             flaw: &["mode"],
+            ignored: &[],
         },
         bug(Bugs::TWO_PRIMARIES),
     ],

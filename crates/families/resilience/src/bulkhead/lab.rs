@@ -47,7 +47,7 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("Each dependency has its own threads and queue. A call leaves its pool when its client times out."),
-        bug(Bugs::SHARED_POOL),
+        bug(Bugs::SHARED_POOL).ignoring(&["separate-pools"]),
         bug(Bugs::ZOMBIE_WORK),
     ],
     params: &[

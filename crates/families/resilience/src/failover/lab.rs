@@ -57,7 +57,7 @@ static INFO: LabInfo = LabInfo {
             "A read falls back to a standby in time, and the primary changes only after several health checks in a row.",
         ),
         bug(Bugs::PRIMARY_EATS_DEADLINE),
-        bug(Bugs::FLAPPING),
+        bug(Bugs::FLAPPING).ignoring(&["failures"]),
     ],
     params: &[
         param(Config::CALL_EVERY_MS),

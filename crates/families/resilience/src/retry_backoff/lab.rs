@@ -92,9 +92,12 @@ static INFO: LabInfo = LabInfo {
             kind: VariantKind::Cost,
             overrides: &[("jitter", Setting::number(0))],
             flaw: &["jitter"],
+            ignored: &[],
         },
-        bug(Bugs::UNCAPPED).with(&[("tries", Setting::number(8)), ("deadline-ms", Setting::number(60_000))]),
-        bug(Bugs::INFINITE_RETRIES),
+        bug(Bugs::UNCAPPED)
+            .ignoring(&["cap-ms"])
+            .with(&[("tries", Setting::number(8)), ("deadline-ms", Setting::number(60_000))]),
+        bug(Bugs::INFINITE_RETRIES).ignoring(&["tries", "deadline-ms", "budget", "budget-percent", "budget-reserve"]),
         bug(Bugs::RETRY_NON_IDEMPOTENT),
         VariantInfo {
             id: "unprotected",
@@ -108,6 +111,7 @@ static INFO: LabInfo = LabInfo {
                 ("budget", Setting::number(0)),
             ],
             flaw: &["clients", "call-every-ms", "capacity", "budget"],
+            ignored: &[],
         },
     ],
     params: &[

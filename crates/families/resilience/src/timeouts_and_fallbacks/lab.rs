@@ -66,6 +66,7 @@ static INFO: LabInfo = LabInfo {
                 ("bulkhead", Setting::number(0)),
             ],
             flaw: &["deadline", "budget", "breaker", "bulkhead"],
+            ignored: &[],
         },
         cost(Bugs::SEQUENTIAL),
     ],

@@ -44,7 +44,7 @@ static INFO: LabInfo = LabInfo {
         correct(
             "The sequencer logs each number before it broadcasts it. Replicas apply in order and replay what they miss.",
         ),
-        bug(Bugs::LAMPORT_AS_SEQUENCER),
+        bug(Bugs::LAMPORT_AS_SEQUENCER).ignoring(&["retry-ms"]),
         bug(Bugs::SENDS_BEFORE_FSYNC),
         bug(Bugs::SKIPS_GAPS),
         bug(Bugs::RENUMBERS_RETRIES),

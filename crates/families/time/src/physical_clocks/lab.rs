@@ -49,7 +49,7 @@ static INFO: LabInfo = LabInfo {
             "Each direction is assumed to take half the round trip. Clocks are slewed, or stepped forward if far behind; real NTP also steps back.",
         ),
         bug(Bugs::IGNORES_DELAY),
-        bug(Bugs::STEPS_BACKWARDS),
+        bug(Bugs::STEPS_BACKWARDS).ignoring(&["slew-ppm"]),
     ],
     params: &[
         NODES,

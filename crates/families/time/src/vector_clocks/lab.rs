@@ -78,12 +78,12 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("One entry per process, causal delivery, and dotted version vectors for registers."),
-        bug(Bugs::NO_CAUSAL_DELIVERY),
+        bug(Bugs::NO_CAUSAL_DELIVERY).ignoring(&["causal-delivery"]),
         bug(Bugs::LAST_WRITER_WINS),
         bug(Bugs::NO_DOTS),
         bug(Bugs::IGNORES_CONTEXTS),
         bug(Bugs::PRUNES_SILENT).with(&[("prune-after", Setting::number(4))]).with_flaw(&["prune-after"]),
-        bug(Bugs::ONE_COUNTER),
+        bug(Bugs::ONE_COUNTER).ignoring(&["prune-after"]),
     ],
     params: &[
         NODES,

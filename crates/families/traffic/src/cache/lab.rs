@@ -68,6 +68,7 @@ static INFO: LabInfo = LabInfo {
             kind: VariantKind::Cost,
             overrides: &[("single-flight", Setting::number(0))],
             flaw: &["single-flight"],
+            ignored: &[],
         },
     ],
     params: &[

@@ -53,8 +53,8 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("In at-most-once mode, a duplicate call gets the saved reply, even after a restart."),
-        bug(Bugs::NO_TIMEOUT),
-        bug(Bugs::RETRY_WITHOUT_DEDUP),
+        bug(Bugs::NO_TIMEOUT).ignoring(&["timeout-ms"]),
+        bug(Bugs::RETRY_WITHOUT_DEDUP).ignoring(&["mode"]),
         bug(Bugs::ERROR_SWALLOWED),
         bug(Bugs::CACHE_LOST_ON_RESTART),
     ],

@@ -48,14 +48,16 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("Leases expire, every grant has a larger token, and the database rejects old tokens."),
-        bug(Bugs::NO_FENCING),
+        bug(Bugs::NO_FENCING).ignoring(&["fencing"]),
         bug(Bugs::DELETE_WITHOUT_OWNER_CHECK),
-        bug(Bugs::NO_TTL),
+        bug(Bugs::NO_TTL).ignoring(&["wall-clock"]),
         bug(Bugs::STALE_NOW),
         bug(Bugs::SILENT_RENEWAL_LOSS),
         bug(Bugs::CLOCK_BASED_VERSION),
         bug(Bugs::ASYNC_FAILOVER).with(&[("store", Setting::number(Topology::Replicated as u64))]),
-        bug(Bugs::WALL_CLOCK_EXPIRY).with(&[("store", Setting::number(Topology::Majority as u64))]),
+        bug(Bugs::WALL_CLOCK_EXPIRY)
+            .ignoring(&["wall-clock"])
+            .with(&[("store", Setting::number(Topology::Majority as u64))]),
     ],
     params: &[
         param(Config::FENCING),

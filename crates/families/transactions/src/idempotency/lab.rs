@@ -50,7 +50,7 @@ static INFO: LabInfo = LabInfo {
     },
     variants: &[
         correct("The key, the amount and the charge are committed together. A retry gets the stored receipt."),
-        bug(Bugs::NO_KEY),
+        bug(Bugs::NO_KEY).ignoring(&["key", "key-ttl-ms"]),
         bug(Bugs::KEY_AFTER_CHARGE),
         bug(Bugs::KEY_IGNORES_PAYLOAD),
     ],

@@ -39,7 +39,7 @@ pub static ENTRY: Entry = Entry {
 const PAYMENTS: &str = "n5";
 
 const fn example(id: &'static str, title: &'static str, summary: &'static str) -> VariantInfo {
-    VariantInfo { id, title, summary, kind: VariantKind::Example, overrides: &[], flaw: &[] }
+    VariantInfo { id, title, summary, kind: VariantKind::Example, overrides: &[], flaw: &[], ignored: &[] }
 }
 
 pub(super) const PACE: Pace = Pace::of(&INFO);

@@ -134,10 +134,7 @@ impl SceneModel<CaptureLab> for CaptureScene {
         let LabContext { world, oracle, .. } = context;
         let (config, keys) = (world.config(), board::shown_keys(context));
 
-        let mut controls = Vec::new();
-        if config.method() == config.capture && !config.bugs.no_order_by {
-            controls.push(Control::switch("capture", "Capture"));
-        }
+        let mut controls = vec![Control::switch("capture", "Capture")];
         controls.push(match config.method() {
             Capture::Poll => Control::slider("poll-ms", "Poll every", (1_000, 10_000), 500),
             Capture::Log | Capture::Trigger => Control::slider("write-every-ms", "Update every", (0, 3_000), 100),

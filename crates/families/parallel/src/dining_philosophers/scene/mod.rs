@@ -11,7 +11,7 @@ use super::lab::{DinnerLab, PACE};
 use super::oracle::forks;
 use super::program::{program, strategy};
 use super::words::{self, NAMES};
-use super::{Bugs, SEATS, Settings, Strategy};
+use super::{SEATS, Settings, Strategy};
 use crate::threads::common::{count, endings, histogram, is_stepped_by, play, step_by_hand};
 use crate::threads::oracle::Replay;
 use crate::threads::{INSTRUCTION_US, Op, PROCESS, Process, Scheduler, Step};
@@ -99,10 +99,7 @@ impl SceneModel<DinnerLab> for DinnerScene {
 
     fn scene(&self, LabContext { world, .. }: LabContext<'_, DinnerLab>) -> Scene {
         let (machine, program, now_us) = (&self.replay.machine, &world.config().program, world.time_us());
-        let mut controls = vec![Control::switch("scheduler", "Scheduler")];
-        if self.settings.bugs == Bugs::default() {
-            controls.push(Control::switch("strategy", "Strategy"));
-        }
+        let controls = vec![Control::switch("scheduler", "Scheduler"), Control::switch("strategy", "Strategy")];
         let is_deadlocked = machine.is_deadlocked(program);
         let with_one_fork = (0..machine.threads.len()).filter(|&it| forks(machine, program, it).len() == 1).count();
         Scene {

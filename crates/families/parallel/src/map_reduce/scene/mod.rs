@@ -268,7 +268,7 @@ impl SceneModel<MapReduceLab> for JobScene {
         };
 
         let mut controls = vec![Control::switch("combiner", "Combiner")];
-        if !world.config().bugs.no_backups && !self.job.reads_text() {
+        if !self.job.reads_text() {
             controls.push(Control::switch("backups", "Backup tasks"));
         }
         if self.has_read_text {

@@ -176,7 +176,7 @@ impl SceneModel<PipelineLab> for PipelineScene {
                 self.throughput.headline("Items per second", now_us).showing(rate.to_string()),
                 self.in_flight.headline("Items in flight", now_us).showing(in_flight.to_string()).warn_if(is_overfull),
             ],
-            controls: if context.world.config().bugs.unbounded { vec![STAGE_3] } else { vec![BUFFER, STAGE_3] },
+            controls: vec![BUFFER, STAGE_3],
             key_moment: self.first_backpressure_us.is_some_and(|at_us| now_us < at_us + PACE.key_moment_us),
             ..Scene::default()
         }

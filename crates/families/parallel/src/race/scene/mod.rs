@@ -96,10 +96,7 @@ impl SceneModel<RaceLab> for RaceScene {
         let (world, now_us) = (context.world, context.world.time_us());
         let (counter, lost) = (self.counter.get(), self.lost.get());
         let value = if self.goal() < 100 { format!("{counter} of {}", self.goal()) } else { counter.to_string() };
-        let mut controls = vec![Control::switch("scheduler", "Scheduler")];
-        if self.settings.bugs == super::Bugs::default() {
-            controls.push(Control::switch("guard", "Guard"));
-        }
+        let controls = vec![Control::switch("scheduler", "Scheduler"), Control::switch("guard", "Guard")];
         let is_stale = |thread| self.stale_value(thread, world).is_some();
         Scene {
             cards: vec![Card::new(0, 0).role("process")],

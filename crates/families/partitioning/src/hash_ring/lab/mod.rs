@@ -43,7 +43,7 @@ static INFO: LabInfo = LabInfo {
     variants: &[
         correct("No server deletes a key before its new replicas have confirmed it."),
         bug(Bugs::UNSORTED_RING),
-        bug(Bugs::MODULO),
+        bug(Bugs::MODULO).ignoring(&["vnodes", "rendezvous"]),
         bug(Bugs::DROPS_BEFORE_CONFIRMED).with(&[("replicas", Setting::number(1))]),
         bug(Bugs::NEW_RING_AT_ONCE),
         cost(Flag {

@@ -73,12 +73,8 @@ fn is_reply_overtaking(world: &World<Process>) -> bool {
     })
 }
 
-fn controls(world: &World<Process>) -> Vec<Control> {
+fn controls() -> Vec<Control> {
     let rate = Control::slider("act-every-ms", "Chatter every", (0, 1_000), 100);
-    if world.config().bugs.no_causal_delivery {
-        // This bug ignores the setting, so its switch would be on while posts appear out of order.
-        return vec![rate];
-    }
     vec![Control::switch("causal-delivery", "Causal delivery"), rate]
 }
 
@@ -213,7 +209,7 @@ impl SceneModel<VectorClocksLab> for FeedScene {
                 self.people.conversation(world, &[Clock::Vector], |node| world.config().offset_us(node)),
             ),
             headlines: self.headlines(world),
-            controls: controls(world),
+            controls: controls(),
             key_moment: is_reply_overtaking(world),
             ..Scene::default()
         }
