@@ -72,6 +72,17 @@
       throw error;
     });
 
+  /** Shows a notice with the buttons Try again and Dismiss, and returns it. */
+  const showProblem = (text, tryAgain) => {
+    const problem = Object.assign(document.createElement("div"), { className: "problem", role: "alert" });
+    const dismiss = Object.assign(document.createElement("button"), { className: "quiet", textContent: "Dismiss" });
+    dismiss.onclick = () => problem.remove();
+    const retry = Object.assign(dismiss.cloneNode(), { textContent: "Try again", onclick: () => (problem.remove(), tryAgain()) });
+    retry.style.marginLeft = "auto";
+    problem.append(text, retry, dismiss);
+    return (document.querySelector(".notices") ?? document.body).appendChild(problem);
+  };
+
   /** Fetches an add-on, a module of `assets/addons/` that uses the page as any script would, and starts it. */
   const addon = async (name, options) => {
     try {
@@ -81,15 +92,9 @@
     } catch (error) {
       // The app has a place for notices once it has started.
       await parsed.then(() => started).catch(() => {});
-      const problem = Object.assign(document.createElement("div"), { className: "problem", role: "alert" });
-      const dismiss = Object.assign(document.createElement("button"), { className: "quiet", textContent: "Dismiss" });
-      dismiss.onclick = () => problem.remove();
-      const retry = Object.assign(dismiss.cloneNode(), { textContent: "Try again", onclick: () => (problem.remove(), addon(name, options)) });
-      retry.style.marginLeft = "auto";
       const isUnsaved = worker && !navigator.onLine && /import/i.test(error?.message);
       const reason = isUnsaved ? "you are offline, and it is not saved for offline use." : (error?.message ?? error);
-      problem.append(`A part of the page could not be started: ${reason}`, retry, dismiss);
-      (document.querySelector(".notices") ?? document.body).append(problem);
+      showProblem(`A part of the page could not be started: ${reason}`, () => addon(name, options));
     }
   };
   window.netsplitAddon = addon;
@@ -101,7 +106,11 @@
   /** Makes a published page installable and has `sw.js` store the files that it uses. A talk and the installed app store all files. */
   const keepOffline = async () => {
     const embedded = top !== window || new URLSearchParams(location.search).getAll("embed").includes("1");
-    const registration = !embedded && !navigator.connection?.saveData && (await navigator.serviceWorker?.register(worker));
+    if (embedded || navigator.connection?.saveData || !navigator.serviceWorker) return;
+
+    // Without a registration, saving tries again and names the cause.
+    const registration = await navigator.serviceWorker.register(worker).catch(() => {});
+    saveAllWhenNeeded();
     if (!registration) return;
     document.head.append(Object.assign(document.createElement("link"), { rel: "manifest", href: "manifest.webmanifest" }));
 
@@ -109,9 +118,20 @@
     const report = (entries) => (registration.installing ?? registration.waiting ?? registration.active)?.postMessage(entries.map(({ name }) => name));
     new PerformanceObserver((list) => report(list.getEntries())).observe({ type: "resource", buffered: true });
     registration.addEventListener("updatefound", () => report(performance.getEntriesByType("resource")));
+  };
 
-    // Not through `addon`, which would show a failure on the slide.
-    const saveAll = () => load(fileOf("offline.js")).then(({ save }) => save(worker), () => addEventListener("online", saveAll, { once: true }));
+  const saveAllWhenNeeded = () => {
+    let notice;
+    // A notice that was dismissed does not come back in the middle of a talk.
+    const report = (reason) => {
+      if (reason) notice ??= showProblem(`Not saved for offline use: ${reason}.`, () => ((notice = undefined), saveAll()));
+      else notice?.remove();
+    };
+    const onLoadFailure = () => {
+      report("a part of the page could not be loaded");
+      addEventListener("online", saveAll, { once: true });
+    };
+    const saveAll = () => load(fileOf("offline.js")).then(({ save }) => save(worker, report), onLoadFailure);
     const saveIfNeeded = () => (document.documentElement.hasAttribute("data-present") || matchMedia("(display-mode: standalone)").matches) && saveAll();
     new MutationObserver(saveIfNeeded).observe(document.documentElement, { attributeFilter: ["data-present"] });
     addEventListener("appinstalled", saveAll);

@@ -18,7 +18,7 @@ class Storage {
   }
 }
 
-const FAKED = ["localStorage", "history", "addEventListener"];
+const FAKED = ["localStorage", "history", "addEventListener", "navigator"];
 const originals = FAKED.map((name) => Object.getOwnPropertyDescriptor(globalThis, name));
 const fake = (name, value) => Object.defineProperty(globalThis, name, { value, configurable: true });
 let storage;
@@ -137,3 +137,16 @@ test("an editor leaves the other fields of the history entry alone", () => {
   newTab().edit("mine");
   expect(history.state).toMatchObject({ talk: "kept", text: { source: "mine" } });
 });
+
+for (const isGranted of [true, false]) {
+  test(`the first stored draft asks once for persistent storage, which is ${isGranted ? "granted" : "refused"}`, async () => {
+    let requests = 0;
+    fake("navigator", { storage: { persist: async () => ((requests += 1), isGranted) } });
+    const tab = newTab();
+    tab.openExample("example");
+    expect(requests).toBe(0);
+    tab.edit("mine");
+    tab.edit("mine!");
+    expect([await tab.store.isPersistent, requests]).toEqual([isGranted, 1]);
+  });
+}

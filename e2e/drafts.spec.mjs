@@ -235,3 +235,14 @@ test.describe("Make your own", () => {
     expect(await tab.text()).toBe(STORY);
   });
 });
+
+for (const [name, editor] of Object.entries(EDITORS)) {
+  test(`the ${name} editor says that drafts may be erased once the browser has refused to keep them`, async ({ page }) => {
+    await page.addInitScript(() => (navigator.storage.persist = async () => false));
+    const tab = await new EditorTab(page, editor).open();
+    const note = page.getByText("This browser may erase drafts.");
+    await expect(note).toHaveCount(0);
+    await tab.paste(editor.text("mine"));
+    await expect(note).toBeVisible();
+  });
+}

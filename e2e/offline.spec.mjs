@@ -253,6 +253,20 @@ test("presenting saves everything unseen, and a talk then plays with the network
   await runThrough(page);
 });
 
+test("presenting reports a failed save, and takes the notice back once it succeeds", async ({ page, site, complaints }) => {
+  complaints.allow(/Failed to load resource|fetching the script/);
+  deploy(site, 1);
+  site.write(extra(1), "// cut sh");
+  await visit(page, `${site.url}?lab=paxos&paused=1&present=1`);
+  const notice = page.locator(".problem");
+  await patiently(notice).toContainText(`Not saved for offline use: ${extra(1)} on the server is damaged`);
+
+  site.write(extra(1), "// 1");
+  await page.evaluate(() => dispatchEvent(new Event("online")));
+  await fullyStored(page, site);
+  await expect(notice).toHaveCount(0);
+});
+
 test("installing the app saves everything", async ({ page, site }) => {
   deploy(site, 1);
   await visit(page, site.url + LAB);

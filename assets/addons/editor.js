@@ -7,7 +7,7 @@ import { draft } from "./editor/tour-drafts.js";
 import { sharedTourUrl } from "./kit/address.js";
 import { Editor } from "./kit/code-editor.js";
 import { dialog, make, save } from "./kit/dom.js";
-import { showStorageProblem } from "./kit/draft-list.js";
+import { evictionNote, showStorageProblem } from "./kit/draft-list.js";
 import { tomlMode } from "./kit/toml-mode.js";
 
 /** The pause in typing after which the preview follows. */
@@ -52,7 +52,7 @@ const panel = make(
     copy,
   ),
   field.element,
-  make("div", { class: "editor-foot" }, warning, message, verdict),
+  make("div", { class: "editor-foot" }, warning, message, verdict, evictionNote(draft.store)),
 );
 
 export async function start() {

@@ -29,8 +29,12 @@ function showProgress(saved, total) {
   detail.textContent = `${saved} of ${total} files. Saving continues while this page stays open.`;
 }
 
-/** Saves without opening the dialog. After a failure, it continues when the connection returns. @param {string} worker */
-export async function save(worker) {
+/**
+ * Saves without opening the dialog. After a failure, it continues when the connection returns.
+ * @param {string} worker
+ * @param {(reason?: string) => void} [onResult] Called after each attempt, with the reason if that has failed.
+ */
+export async function save(worker, onResult) {
   if (isSaving) return;
   isSaving = true;
   if (document.activeElement === retry) retry.closest("dialog").querySelector("button").focus();
@@ -42,13 +46,15 @@ export async function save(worker) {
     await saveAll(worker, showProgress);
     status.textContent = "Saved. All labs and tours now work offline in this browser.";
     detail.textContent = "Open the same address as usual. The copy updates itself when you visit online.";
+    onResult?.();
   } catch (error) {
     status.textContent = "";
     problem.textContent = `Saving stopped: ${/** @type {Error} */ (error).message}.`;
     detail.textContent = bar.value > 0 ? `${bar.value} of ${bar.max} files are saved, and will not be downloaded again.` : "";
     retry.hidden = false;
-    retry.onclick = () => save(worker);
-    addEventListener("online", () => save(worker), { once: true });
+    retry.onclick = () => save(worker, onResult);
+    addEventListener("online", () => save(worker, onResult), { once: true });
+    onResult?.(/** @type {Error} */ (error).message);
   }
   bar.hidden = true;
   isSaving = false;

@@ -1,4 +1,4 @@
-// Shows an editor's drafts, to open or delete them, and says when they are not saved.
+// Shows an editor's drafts, to open or delete them, and says when they are not saved or may not last.
 import { dialog, make } from "./dom.js";
 
 /** @import { CurrentDraft } from "./current-draft.js" */
@@ -18,6 +18,15 @@ export function showStorageProblem(element, { problem }) {
   element.role = problem ? "alert" : null;
   // A screen reader repeats the text whenever it is replaced.
   if (element.textContent !== problem) element.textContent = problem;
+}
+
+/** A line for the foot of an editor. It appears if the browser refuses to keep the drafts for good. @param {DraftStore} store */
+export function evictionNote(store) {
+  const note = make("small", { class: "eviction-note" });
+  store.isPersistent.then((isPersistent) => {
+    if (!isPersistent) note.textContent = "This browser may erase drafts. Keep a copy of your work.";
+  });
+  return note;
 }
 
 /**

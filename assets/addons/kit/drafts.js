@@ -37,6 +37,9 @@ export class DraftStore {
   /** The drafts that the browser has refused, by id. They last as long as the page. @type {Map<string, Draft>} */
   #unsaved = new Map();
   #refusal = "";
+  #hasAskedToPersist = false;
+  /** @type {PromiseWithResolvers<boolean>} */
+  #persistence = Promise.withResolvers();
 
   /**
    * @param {string} key
@@ -50,6 +53,11 @@ export class DraftStore {
   /** Why some drafts are not saved, or else an empty string. */
   get problem() {
     return this.#unsaved.size > 0 ? this.#refusal : "";
+  }
+
+  /** Resolves after the first draft is stored, with whether the browser has promised not to evict it. */
+  get isPersistent() {
+    return this.#persistence.promise;
   }
 
   /** Returns the drafts, newest first. @returns {Draft[]} */
@@ -71,6 +79,7 @@ export class DraftStore {
   save(draft) {
     this.#unsaved.delete(draft.id);
     if (this.#put(draft)) {
+      this.#askToPersist();
       this.#saveAgain();
       return draft.id;
     }
@@ -92,6 +101,14 @@ export class DraftStore {
     } catch {
       return [];
     }
+  }
+
+  /** Firefox prompts the user for this, so it waits until there is something to keep. */
+  async #askToPersist() {
+    if (this.#hasAskedToPersist) return;
+    this.#hasAskedToPersist = true;
+    // A page that is not served over HTTPS has no storage manager.
+    this.#persistence.resolve((await navigator.storage?.persist?.().catch(() => false)) ?? false);
   }
 
   #saveAgain() {

@@ -1,7 +1,7 @@
 // The editor beside the picture. The text is the only state: typing, the form and moves on the picture all change it.
 import { Editor } from "../kit/code-editor.js";
 import { make } from "../kit/dom.js";
-import { showStorageProblem } from "../kit/draft-list.js";
+import { evictionNote, showStorageProblem } from "../kit/draft-list.js";
 import { showAnimation } from "./animation.js";
 import { showOpen, showSetup } from "./dialogs.js";
 import { draft } from "./draft.js";
@@ -70,7 +70,7 @@ export class Panel {
       button("Present", () => this.#share(present)),
     ];
     const columnHead = make("div", { class: "make-column" }, "What happened");
-    const parts = [make("div", { class: "make-head" }, ...head), columnHead, this.#editor.element, this.#errors, this.#remarks, this.#storageProblem, this.#status, make("div", { class: "make-buttons" }, ...buttons)];
+    const parts = [make("div", { class: "make-head" }, ...head), columnHead, this.#editor.element, this.#errors, this.#remarks, this.#storageProblem, this.#status, make("div", { class: "make-buttons" }, ...buttons), evictionNote(draft.store)];
     this.element = make("section", { class: "make", "aria-label": "Make your own", tabindex: -1 }, ...parts);
     this.#stopDrops = onScenarioDrop(code, (read) => this.#enqueue(async () => this.#openFile(await read())));
     this.#presenting.observe(document.documentElement, { attributeFilter: ["data-present"] });

@@ -1,7 +1,7 @@
 // The editor with its toolbar and status line. Running a script opens a new run through `window.netsplit`.
 import { CurrentDraft } from "../kit/current-draft.js";
 import { make, save } from "../kit/dom.js";
-import { DRAFTS_HEADING, draftLabel, showDrafts, showStorageProblem } from "../kit/draft-list.js";
+import { DRAFTS_HEADING, draftLabel, evictionNote, showDrafts, showStorageProblem } from "../kit/draft-list.js";
 import { DraftStore } from "../kit/drafts.js";
 import { scriptEditor } from "./editor.js";
 import { isViolated, retest } from "./retest.js";
@@ -57,6 +57,7 @@ export class ScriptPanel {
     make("div", { class: "script-bar" }, make("span", {}, "node.js"), this.#runButton, this.#menu),
     this.#editor.element,
     this.#storageProblem,
+    evictionNote(this.#draft.store),
     this.#status,
     make(
       "details",

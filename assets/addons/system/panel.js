@@ -1,6 +1,7 @@
 // The Edit tab: a head, the selected part's form or the text, the history's buttons, and the objectives.
 import { h, render } from "preact";
 import { make } from "../kit/dom.js";
+import { evictionNote } from "../kit/draft-list.js";
 import { addButton } from "./add-menu.js";
 import { fileActions } from "./files.js";
 import { callForm } from "./forms/call.js";
@@ -20,6 +21,8 @@ export class Panel {
   #text;
   /** The selection that the form was last drawn for. @type {object | undefined} */
   #selection;
+  /** @type {HTMLElement | undefined} */
+  #evictionNote;
 
   /** @param {Editing} editing @param {TextView} text */
   constructor(editing, text) {
@@ -111,9 +114,11 @@ export class Panel {
       iconButton("Undo the edit", "M9 14L4 9l5-5M4 9h10a6 6 0 010 12h-3", canUndo, () => editing.undo()),
       iconButton("Redo the edit", "M15 14l5-5-5-5M20 9H10a6 6 0 000 12h3", canRedo, () => editing.redo()),
     ];
+    const note = (this.#evictionNote ??= evictionNote(draft.store));
     return [
       h("p", { key: "problem", class: "system-problem", role: "alert" }, editing.problem || said, draft.store.problem && h("span", { class: "system-unsaved" }, draft.store.problem)),
       (canUndo || canRedo) && h("div", { key: "history", class: "system-history" }, buttons),
+      h("div", { key: "eviction", class: "system-eviction", ref: (holder) => void (holder && note.parentNode !== holder && holder.append(note)) }),
     ];
   }
 }
