@@ -141,6 +141,15 @@ test("what broke names its causes in order, marks who was part of it, and shows 
   await expect(second.getByRole("button", { name: /is violated/ })).toHaveCount(0);
 });
 
+test("Watch it break leaves while its recording plays", async ({ page }) => {
+  await open(page, "?lab=work-queue&variant=auto-ack&paused=1");
+  const watch = page.getByRole("button", { name: "Watch it break" });
+  await page.evaluate(() => window.netsplit.on("step", () => window.netsplit.pause()));
+  await watch.click();
+  await expect(watch).toHaveCount(0);
+  expect((await state(page)).verdicts.filter(({ status }) => status === "violated")).toEqual([]);
+});
+
 test("in a hall the causes are as large as what a tour says", async ({ page }) => {
   await page.setViewportSize({ width: 1920, height: 1080 });
   await open(page, "?lab=raft-election&variant=forgets-vote&paused=1&present=1");

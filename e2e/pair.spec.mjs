@@ -140,7 +140,7 @@ test("a second run is chosen by hand, and the numbers of both stand beside each 
   await page.getByRole("button", { name: "Show side by side" }).click();
   await statusChip(page).click();
   const metrics = page.getByRole("region", { name: "Metrics" });
-  await expect(metrics.getByRole("columnheader")).toHaveText(["Metric", "Circuit breaker: on", "Circuit breaker: off", "Ratio"]);
+  await expect(metrics.getByRole("columnheader")).toHaveText(["Whole run", "Circuit breaker: on", "Circuit breaker: off", "Ratio"]);
   const row = (name) => metrics.getByRole("row", { name }).getByRole("cell").allTextContents();
   const [total, unanswered, succeeded, rejected] = await Promise.all(["Total", "Unanswered", "Succeeded", "Rejected"].map(row));
   expect(Number(total[0])).toBeGreaterThan(10);
@@ -176,4 +176,47 @@ test("opening a comparison leaves nothing of the single stage behind", async ({ 
   await expect(stages(page)[1].locator(".sides")).toContainText("Minority");
   await page.getByRole("button", { name: "Heal all" }).click();
   await expect(page.locator(".sides > *")).toHaveCount(0);
+});
+
+test("headings and metrics follow a change of the compared setting, and a reload keeps them", async ({ page }) => {
+  await open(page, "?lab=load-balancing&paused=1&t=5s&lens=metrics");
+  await use(page, "Compare");
+  await page.getByRole("combobox", { name: "The same run, but for" }).selectOption("set.policy");
+  await page.getByRole("button", { name: "Show side by side" }).click();
+  const headings = page.locator(".side h1");
+  for (const label of ["Least connections", "Two choices"]) {
+    await page.getByRole("combobox", { name: "Policy" }).selectOption({ label });
+    await expect(headings).toHaveText([`Policy: ${label}`, "Policy: Round robin"]);
+  }
+  await seek(page, 8_000_000);
+  const period = page.getByRole("region", { name: "Metrics" }).getByRole("columnheader").first();
+  await expect(period).toHaveText("Since 5.000 s");
+
+  await page.reload();
+  await expect(headings).toHaveText(["Policy: Two choices", "Policy: Round robin"]);
+  await expect(period).toHaveText("Since 5.000 s");
+  await page.getByRole("button", { name: "Compare from the start" }).click();
+  await expect(period).toHaveText("Whole run");
+});
+
+test("no switch stands beside a bug that ignores it", async ({ page }) => {
+  const fencing = page.getByRole("switch", { name: "Fencing" });
+  await open(page, "?lab=distributed-lock&paused=1");
+  await expect(fencing).toBeChecked();
+  for (const query of ["variant=no-fencing", "variant=no-fencing&compare=correct", "compare=no-fencing"]) {
+    await open(page, `?lab=distributed-lock&paused=1&${query}`);
+    await expect(fencing, query).toHaveCount(0);
+  }
+});
+
+test("beside the panel, the marks of differing cards stay apart and the difference is whole", async ({ page }) => {
+  await open(page, "?lab=load-balancing&compare=set.policy:least-connections&t=20s&lens=metrics");
+  const marks = page.locator(".glow.differs");
+  await expect.poll(() => marks.count()).toBeGreaterThan(10);
+  const boxes = await marks.evaluateAll((all) => all.map((mark) => mark.getBoundingClientRect().toJSON()));
+  const overlaps = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  expect(boxes.filter((a) => boxes.some((b) => a !== b && overlaps(a, b)))).toEqual([]);
+  const difference = page.locator(".difference");
+  await expect(difference).toContainText("Least connections”.");
+  expect(await difference.evaluate((line) => line.scrollHeight - line.clientHeight)).toBe(0);
 });

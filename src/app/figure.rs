@@ -1,5 +1,6 @@
 //! Opens the page as a figure, for the add-on `figure`. The crate `tours` compiles the figure, and the player plays it.
 
+use catalog::address;
 use lab::InputError;
 use leptos::prelude::untrack;
 use player::{HostCaption, Player};
@@ -11,7 +12,7 @@ use tours::{StepStatus, words};
 use super::state::AppState;
 use super::tour::{TourEvent, Tours};
 use crate::platform::api::{Api, FigureApi, TourApi};
-use crate::platform::{dom, media};
+use crate::platform::{dom, location, media};
 use crate::playground::{Event, Playground};
 use crate::reactive::StoredValue;
 
@@ -182,6 +183,9 @@ impl Figure {
         }
         if step.speed.is_some() {
             self.app.set_speed(step.speed)?;
+        }
+        if let Some(lenses) = address::read(&location::query(), "").lenses {
+            self.app.require_run()?.try_send(Event::RequestNamedLenses(lenses))?;
         }
         Ok(())
     }

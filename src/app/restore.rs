@@ -123,7 +123,8 @@ impl AppState {
         let playground = self.current_run().filter(|it| !untrack(|| it.is_recording()))?;
 
         let mut saved = playground.query(Player::save);
-        saved["is_free_play"] = (!is_in_tour && playground.query(Player::is_changed)).into();
+        let is_own = playground.query(|player| player.is_changed() || player.comparison().is_some());
+        saved["is_free_play"] = (!is_in_tour && is_own).into();
         if let Some(attempt) = self.attempt.get_untracked() {
             saved["attempt"] = json!({"challenge": attempt.challenge.id, "is_replay": attempt.is_replay});
         }

@@ -22,7 +22,9 @@ use super::sound::{Sound, Tones};
 /// Reads the address, opens its run, and shows it.
 #[component]
 pub fn App() -> impl IntoView {
-    let opening = address::read(&location::query(), &location::fragment());
+    let (query, fragment) = (location::query(), location::fragment());
+    let mut opening = address::read(&query, &fragment);
+    opening.problems.extend(catalog::ignored_params::find(&query, &fragment, &opening));
     theme::set(opening.theme);
     let app = AppState::new(opening.debug);
     provide_context(app);

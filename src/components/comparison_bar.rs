@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use session::contrast::{Contender, describe_difference};
+use view::seconds;
 
 use crate::playground::{Playground, use_playground};
 use crate::reactive::Memo;
@@ -14,6 +15,10 @@ pub fn ComparisonBar() -> impl IntoView {
     let first = use_playground();
     let difference = Memo::new(move |_| {
         let second = first.second()?;
+        let start_us = first.comparison_start_us();
+        if first.time_us.get() < start_us {
+            return Some(format!("The runs are compared from {} on.", seconds(start_us)));
+        }
         let contender = |run: Playground| {
             run.revision.track();
             let headlines = run.with_scene(|scene| scene.headlines.clone()).unwrap_or_default();
@@ -26,7 +31,7 @@ pub fn ComparisonBar() -> impl IntoView {
     view! {
         <section class="stage-head comparison-bar" aria-label="Comparison">
             <Guide />
-            <p class="difference"><b>"Difference"</b>" "{move || difference.get()}</p>
+            <p class="difference"><b>"Difference now:"</b>" "{move || difference.get()}</p>
         </section>
     }
     .into_any()

@@ -17,6 +17,9 @@ use super::icons::{Glyph, Icon};
 /// The label of the correct variant while its settings give up a guarantee.
 const WEAKENED: &str = "Weakened by settings";
 
+/// The label of a variant whose flaw is a setting, while that has another value.
+const CHANGED: &str = "Changed by settings";
+
 /// The label of a bug while a tour asks a question, which the bug's title would often answer.
 const HIDDEN_BUG: &str = "Bug: shown after you answer";
 
@@ -51,6 +54,10 @@ pub fn VariantMenu() -> impl IntoView {
             playground.variant.get().kind == VariantKind::Correct && !playground.lab.get().takes_system();
         has_guarantees && !playground.read(is_sound)
     });
+    let is_flaw_changed = Memo::new(move |_| {
+        playground.revision.track();
+        playground.read(Session::is_flaw_changed)
+    });
     let is_edited = Memo::new(move |_| {
         playground.revision.track();
         playground.read(|session| session.run_as_opened().settings.source.is_some())
@@ -66,6 +73,7 @@ pub fn VariantMenu() -> impl IntoView {
                 true if is_edited.get() => "Edited script".to_owned(),
                 true if weakened.get() => WEAKENED.to_owned(),
                 true if variant.kind == VariantKind::Bug && is_asking.get() => HIDDEN_BUG.to_owned(),
+                true if is_flaw_changed.get() => CHANGED.to_owned(),
                 _ => variant_label(variant),
             };
             view! { <option value=variant.id selected=is_chosen>{label}</option> }

@@ -3,10 +3,11 @@
 use lab::InputError;
 use lab::commands::NamedCommand;
 use lab::input::params::{ParamInfo, Setting};
+use lab::runtime::state::Figure;
 use lab::runtime::summary::SummaryLine;
 use player::gesture::Target;
 use player::ring::RingEvent;
-use player::{Player, Side};
+use player::{Comparison, Player, Side};
 use render::draw::distance::DistanceMarks;
 use render::{Layout, Rect, Viewport};
 use view::geometry::Point;
@@ -43,8 +44,29 @@ impl Playground {
 
     fn side_name(self, name: fn(&Player, Side) -> Option<String>) -> Option<String> {
         self.contrast.track();
-        self.story_version.track();
+        self.revision.track();
         self.query(|player| name(player, self.side))
+    }
+
+    /// The time from which two runs are compared, in µs. It is 0 for a single run.
+    pub fn comparison_start_us(self) -> u64 {
+        self.contrast.track();
+        self.revision.track();
+        self.query(|player| player.comparison().map_or(0, Comparison::start_us))
+    }
+
+    /// [`Player::figures`].
+    pub fn figures(self) -> Vec<Figure> {
+        self.contrast.track();
+        self.revision.track();
+        self.query(|player| player.figures(self.side))
+    }
+
+    /// [`Player::offers_setting`].
+    pub fn offers_setting(self, key: &str) -> bool {
+        self.contrast.track();
+        self.variant.track();
+        self.query(|player| player.offers_setting(key))
     }
 
     /// Reads the stage with its layout.

@@ -115,6 +115,10 @@ impl StartupOptions {
                 run = plain;
             }
         }
+        if self.picture == Some(Picture::Ring) && run.entry.info.opening.picture != Picture::Ring {
+            self.problems.push(format!("stage: {} has no ring", run.entry.info.id));
+            self.picture = None;
+        }
         for (id, name) in &self.names {
             if let Err(error) = run.set_name(id, name) {
                 self.problems.push(error.to_string());
@@ -149,6 +153,9 @@ impl StartupOptions {
                         report(error);
                     } else if let Some(problem) = fresh.overridden_by_sites(key) {
                         report(InputError::new(format!("set.{key}"), problem));
+                    } else if fresh.ignores_setting(key) && entry.info.opening.settings.iter().all(|it| it.0 != key) {
+                        // An address that was written from a run may repeat the opening's settings.
+                        report(fresh.ignored_setting_error(key));
                     }
                 }
                 if let Err(error) = fresh.fit_identifiers() {

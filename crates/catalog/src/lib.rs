@@ -7,6 +7,7 @@ pub mod challenges;
 mod courses;
 mod destination;
 mod discovery;
+pub mod ignored_params;
 #[cfg(not(feature = "all-families"))]
 mod placeholder;
 pub mod questions;

@@ -3,7 +3,9 @@
 //! The second run takes no commands of its own. It is derived again whenever the first one changes.
 
 use lab::InputError;
+use lab::runtime::state::Figure;
 use serde_json::Value;
+use session::period::Readings;
 use session::{Catalog, Contrast, Run, Session};
 
 use crate::run_view::{RunView, open_session};
@@ -25,19 +27,62 @@ pub struct Comparison {
     pub(crate) second: RunView,
     /// The first run, as it was when the second was derived.
     source: Value,
+    /// `None` if the runs are compared from time 0.
+    period: Option<Period>,
+}
+
+/// The part of two runs that is compared, if the first run has changed a compared setting on its way.
+struct Period {
+    start_us: u64,
+    /// The metrics at that time, for each [`Side`].
+    readings: [Readings; 2],
+}
+
+impl Period {
+    fn of(contrast: &Contrast, first: &Run, second: &mut Session) -> Result<Option<Self>, InputError> {
+        let start_us = contrast.start_us(first);
+        if start_us == 0 {
+            return Ok(None);
+        }
+        let readings = [&mut first.open()?, second].map(|session| {
+            session.seek(start_us);
+            session.readings()
+        });
+        Ok(Some(Self { start_us, readings }))
+    }
 }
 
 impl Comparison {
     pub(crate) fn open(catalog: &Catalog, contrast: Contrast, first: &Session) -> Result<Self, InputError> {
-        let second = RunView::new(derive(catalog, &contrast, first)?);
-        Ok(Self { contrast, differing: Vec::new(), divergence_us: None, second, source: endless_run(first).to_json() })
+        let run = endless_run(first);
+        let mut second = derive(catalog, &contrast, first)?;
+        let period = Period::of(&contrast, &run, &mut second)?;
+        let second = RunView::new(second);
+        Ok(Self { contrast, differing: Vec::new(), divergence_us: None, second, source: run.to_json(), period })
+    }
+
+    /// The time from which the runs are compared, in µs.
+    pub fn start_us(&self) -> u64 {
+        self.period.as_ref().map_or(0, |period| period.start_us)
+    }
+
+    /// One side's metrics from [`Comparison::start_us`] on. Before that time there are none.
+    pub(crate) fn figures(&self, side: Side, session: &Session) -> Vec<Figure> {
+        match &self.period {
+            None => session.figures(),
+            Some(period) if session.time_us() < period.start_us => Vec::new(),
+            Some(period) => session.figures_since(&period.readings[side as usize]),
+        }
     }
 
     /// Brings the second run to the first one's commands and time.
     pub(crate) fn follow(&mut self, catalog: &Catalog, first: &Session) -> Result<(), InputError> {
-        let source = endless_run(first).to_json();
+        let run = endless_run(first);
+        let source = run.to_json();
         if source != self.source {
-            self.second.replace_session(derive(catalog, &self.contrast, first)?);
+            let mut second = derive(catalog, &self.contrast, first)?;
+            self.period = Period::of(&self.contrast, &run, &mut second)?;
+            self.second.replace_session(second);
             self.source = source;
         }
         self.second.session.seek(first.time_us());

@@ -193,6 +193,8 @@ pub enum Event {
     CompareSystem(String),
     /// Drops the message that a step received, in a new branch, and compares the branches at the time of the violation.
     CompareWithout(u64),
+    /// Replays both runs with their present values of the compared settings from time 0 on.
+    CompareWholeRuns,
     /// Marks the nodes whose state differs between the two runs.
     MarkDiffering(Vec<String>),
     /// Marks the time at which the two runs first diverge.

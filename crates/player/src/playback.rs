@@ -106,6 +106,10 @@ impl Playback {
         self.speed = speed.unwrap_or(lab_speed);
     }
 
+    pub(crate) const fn stop_us(&self) -> Option<u64> {
+        self.stop_us
+    }
+
     pub(crate) fn stop_at(&mut self, time_us: Option<u64>) {
         self.stop_us = time_us;
     }

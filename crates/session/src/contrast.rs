@@ -1,4 +1,7 @@
 //! The difference between two runs that are shown side by side.
+//!
+//! If the first run changes a compared setting on its way, the second run shares its past, and gets its own value at the latest
+//! such change. Whatever differs afterward is then due to the two values that the headings name.
 
 use std::sync::Arc;
 
@@ -7,11 +10,13 @@ use lab::input::params::{ParamInfo, Setting, Settings};
 use lab::narration::commands::format_setting;
 use lab::runtime::summary::{Severity, SummaryLine};
 use lab::{InputError, LabInfo, VariantKind};
-use sim::{Command, ParamKey};
+use serde_json::Value;
+use sim::{Command, ParamKey, Stamped};
 use view::scene::Headline;
 
 use crate::catalog::Catalog;
 use crate::link;
+use crate::operation::{VNODES_KEY, requested_vnodes};
 use crate::run::Run;
 use crate::session::Session;
 
@@ -83,79 +88,158 @@ impl Contrast {
 
     /// Derives the second run from the first. For a branch, use [`Session::run_of_branch`](crate::Session::run_of_branch).
     pub fn derive(&self, catalog: &Catalog, first: &Run) -> Result<Run, InputError> {
-        // A recorded change of a compared setting would make the two runs alike again.
-        let compared = self.compared_keys(first.entry.info);
-        let mut unchanged = first.clone();
-        unchanged.commands.retain(|it| !matches!(it.command, Command::Set { key, .. } if compared.contains(&key)));
+        let (info, compared) = (first.entry.info, self.compared_keys(first));
+        let mut variant = first.variant;
+        let mut settings = first.settings.clone();
+        // The first run's changes of a compared setting would make the two runs alike again.
+        let mut second = first.clone();
+        second.commands.retain(|it| !changes_any(&it.command, &compared));
 
-        let mut data = unchanged.to_json();
         match &self.difference {
             Difference::Branch(_) => {}
             Difference::System(text) => return first.with_system(text),
             Difference::Variant(id) => {
-                data["variant"] = (*id).into();
-                let info = first.entry.info;
-                if info.variant(id)?.kind == VariantKind::Correct {
-                    data["set"] = settings_without_flaw(first).to_json(info.params);
+                variant = info.variant(id)?;
+                for param in params_of(info, &compared) {
+                    settings.reset(param);
                 }
-                // A system would replace the variant's example.
-                data.as_object_mut().map(|fields| fields.remove("system"));
+                if variant.kind == VariantKind::Correct {
+                    add_overrides_without_flaw(first, &mut settings);
+                }
             }
             Difference::Settings(changes) => {
-                let (params, mut settings) = (first.entry.info.params, first.settings.clone());
                 for (key, value) in changes {
-                    settings.set(params, key, value)?;
+                    settings.set(info.params, key, value)?;
+                    if first.ignores_setting(key) {
+                        return Err(first.ignored_setting_error(key));
+                    }
                 }
-                data["set"] = settings.to_json(params);
+                if params_of(info, &compared).all(|param| param.live)
+                    && let Some(index) = latest_change(first, &compared)
+                {
+                    second = fork(first, index, &settings, &compared);
+                }
             }
         }
-        // Reading the run again validates its commands: the second run may have fewer nodes.
+
+        // The commands are written with the first run's names, and validated when they are read: the second may have fewer nodes.
+        let mut data = second.to_json();
+        data["variant"] = variant.id.into();
+        data["set"] = settings.to_json(info.params);
+        if let (Difference::Variant(_), Some(fields)) = (&self.difference, data.as_object_mut()) {
+            // A system would replace the variant's example.
+            fields.remove("system");
+        }
         Run::from_json(catalog, &data)
     }
 
-    /// The settings in which the two runs differ.
-    fn compared_keys(&self, info: &'static LabInfo) -> Vec<ParamKey> {
+    /// The time from which both runs have the settings that their labels name at the end, in µs.
+    #[must_use]
+    pub fn start_us(&self, first: &Run) -> u64 {
+        latest_change(first, &self.compared_keys(first)).map_or(0, |index| first.commands[index].at_us)
+    }
+
+    /// The first run with the latest values of the compared settings from time 0 on, so that the whole runs can be compared.
+    #[must_use]
+    pub fn settled_first(&self, first: &Run) -> Run {
+        let compared = self.compared_keys(first);
+        let mut run = Run { end: None, ..first.clone() };
+        for param in params_of(first.entry.info, &compared) {
+            if let Some(setting) = first.commands.iter().rev().find_map(|it| new_value(&it.command, param.key)) {
+                run.settings.put(param, setting);
+            }
+        }
+        run.commands.retain(|it| !changes_any(&it.command, &compared));
+        run
+    }
+
+    /// The keys of the settings in which the two runs differ.
+    fn compared_keys(&self, first: &Run) -> Vec<&str> {
         match &self.difference {
-            Difference::Settings(changes) => changes.iter().map(|(key, _)| ParamKey::of(key)).collect(),
+            Difference::Settings(changes) => changes.iter().map(|(key, _)| key.as_str()).collect(),
             Difference::Variant(id) => {
-                info.variant(id).iter().flat_map(|variant| variant.flaw).map(|key| ParamKey::of(key)).collect()
+                let second = first.entry.info.variant(id).unwrap_or(first.variant);
+                [first.variant.flaw, first.variant.ignored, second.flaw, second.ignored].concat()
             }
             Difference::Branch(_) | Difference::System(_) => Vec::new(),
         }
     }
 
-    /// Names one of the two runs by what differs: the present values of the compared settings, or else its variant.
+    /// Whether one of two compared variants has a setting as its flaw, or ignores it. No single control is then true of both runs.
+    #[must_use]
+    pub fn is_decided_by_variant(&self, first: &Run, key: &str) -> bool {
+        matches!(self.difference, Difference::Variant(_)) && self.compared_keys(first).contains(&key)
+    }
+
+    /// Names one of the two runs as it plays now: by the values of the compared settings, or else by its variant.
     #[must_use]
     pub fn label(&self, session: &Session) -> String {
         let run = session.run_as_opened();
-        let changes = match &self.difference {
-            Difference::Settings(changes) => changes,
-            Difference::System(text) if run.settings.source.as_ref() == Some(text) => return "Before".to_owned(),
-            Difference::System(_) => return "After".to_owned(),
-            Difference::Variant(_) | Difference::Branch(_) => return run.variant.title.to_owned(),
-        };
+        let compared = self.compared_keys(run);
         let describe = |param: &ParamInfo| {
-            let Setting { low, high } = session.setting(param);
+            let Setting { low, high } = session.setting_in_force(param);
             format!("{}: {}", param.title, format_setting(param, (low, high)))
         };
-        let params = run.entry.info.params.iter().filter(|param| changes.iter().any(|(key, _)| key == param.key));
-        params.map(describe).collect::<Vec<_>>().join(", ")
+
+        let parts: Vec<String> = match &self.difference {
+            Difference::Settings(_) => params_of(run.entry.info, &compared).map(describe).collect(),
+            Difference::System(text) if run.settings.source.as_ref() == Some(text) => return "Before".to_owned(),
+            Difference::System(_) => return "After".to_owned(),
+            Difference::Variant(_) | Difference::Branch(_) => {
+                let departures = session.departures_from_variant(&compared).into_iter().map(describe);
+                std::iter::once(run.variant.title.to_owned()).chain(departures).collect()
+            }
+        };
+        parts.join(", ")
     }
 }
 
-/// A run's settings, together with those that its variant overrides, apart from the flaw itself.
-fn settings_without_flaw(run: &Run) -> Settings {
-    let info = run.entry.info;
-    let mut settings = run.settings.clone();
+fn params_of(info: &'static LabInfo, keys: &[&str]) -> impl Iterator<Item = &'static ParamInfo> {
+    info.params.iter().filter(|param| keys.contains(&param.key))
+}
+
+/// The value that a command gives to a setting, if it changes that.
+fn new_value(command: &Command<Value>, key: &str) -> Option<Setting> {
+    match *command {
+        Command::Set { key: changed, value: (low, high) } if changed == ParamKey::of(key) => {
+            Some(Setting { low, high })
+        }
+        _ if key == VNODES_KEY => requested_vnodes(command).map(Setting::number),
+        _ => None,
+    }
+}
+
+fn changes_any(command: &Command<Value>, keys: &[&str]) -> bool {
+    keys.iter().any(|key| new_value(command, key).is_some())
+}
+
+/// The index of the last command that changes one of these settings.
+fn latest_change(run: &Run, keys: &[&str]) -> Option<usize> {
+    run.commands.iter().rposition(|it| changes_any(&it.command, keys))
+}
+
+/// A copy of a run in which, in place of one command, some live settings get the values that they have in `settings`.
+fn fork(run: &Run, index: usize, settings: &Settings, keys: &[&str]) -> Run {
+    let mut forked = run.clone();
+    let Stamped { at_us, after, .. } = forked.commands.remove(index);
+    for param in params_of(run.entry.info, keys) {
+        let Setting { low, high } = settings.get(&[], param);
+        let command = Command::Set { key: param.id(), value: (low, high) };
+        forked.commands.insert(index, Stamped { at_us, after, command });
+    }
+    forked
+}
+
+/// Adds the settings that a run's variant overrides, apart from the flaw itself.
+fn add_overrides_without_flaw(run: &Run, settings: &mut Settings) {
     for (key, setting) in run.variant.overrides {
-        if let Some(param) = info.params.iter().find(|param| param.key == *key)
+        if let Some(param) = run.entry.info.params.iter().find(|param| param.key == *key)
             && !settings.has(param)
             && !run.variant.flaw.contains(key)
         {
             settings.put(param, *setting);
         }
     }
-    settings
 }
 
 fn parse_setting(item: &str) -> Result<(String, String), InputError> {

@@ -19,6 +19,7 @@ pub mod link;
 pub mod migration;
 pub mod moment;
 mod operation;
+pub mod period;
 pub mod picture;
 mod positions;
 pub mod retime;

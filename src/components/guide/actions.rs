@@ -3,6 +3,7 @@
 use lab::commands::NamedCommand;
 use lab::{Goal, VariantKind};
 use leptos::prelude::*;
+use player::Player;
 use session::Session;
 
 use super::CAPTION_ID;
@@ -88,7 +89,11 @@ fn offered(playground: Playground) -> Vec<Action> {
     }
     actions.extend((step.is_blocked_by_settings && !is_missed).then_some(Action::ResetSettings));
     actions.extend(tour_after(&step.goal, playground.lab.get().id).map(Action::Tour));
-    actions.extend((playground.variant.get().kind == VariantKind::Bug).then_some(Action::ShowBug));
+    playground.revision.track();
+    playground.playing.track();
+    if playground.variant.get().kind == VariantKind::Bug && !playground.query(Player::is_showing_bug) {
+        actions.push(Action::ShowBug);
+    }
     actions.extend(step.is_free_play.then_some(Action::BackToGuide));
     actions.truncate(BUTTONS_MAX);
     actions
@@ -107,7 +112,9 @@ fn perform(action: Action, app: AppState, router: Router, playground: Playground
         Action::ShowBug => app.show_bug(lab, playground.variant.get().id, || {}),
         Action::BackToGuide => playground.send(Event::ReturnToGuide),
     }
-    if matches!(action, Action::TryAgain | Action::ResetSettings) || !offered(playground).contains(&action) {
+    // These buttons disappear once their run has loaded.
+    let loads_run = matches!(action, Action::TryAgain | Action::ResetSettings | Action::ShowBug);
+    if loads_run || !offered(playground).contains(&action) {
         focus::by_id(CAPTION_ID);
     }
 }

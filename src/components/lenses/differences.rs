@@ -141,8 +141,8 @@ pub fn Differences() -> impl IntoView {
                     <tr><th scope="col">"Differs now"</th><th scope="col">{a}</th><th scope="col">{b}</th></tr>
                 </thead>
                 {(!checks.is_empty()).then(|| group("Checks", &checks, usize::MAX))}
-                {selected.map(|diff| group(&short_name(playground, &diff.node), &diff.fields, SELECTED_FIELDS_MAX))}
-                {nodes.iter().take(NODES_MAX).map(|diff| group(&short_name(playground, &diff.node), &diff.fields, FIELDS_MAX)).collect_view()}
+                {selected.map(|diff| group(&name_of(playground, &diff.node), &diff.fields, SELECTED_FIELDS_MAX))}
+                {nodes.iter().take(NODES_MAX).map(|diff| group(&name_of(playground, &diff.node), &diff.fields, FIELDS_MAX)).collect_view()}
             </table>
             {is_cut.then(|| note("Select a marked node to see all of its differences.".into()))}
         }
@@ -160,10 +160,10 @@ pub fn Differences() -> impl IntoView {
     .into_any()
 }
 
-/// [`view::Node::short_name`], by id.
-fn short_name(playground: Playground, id: &str) -> String {
+/// The name that a node has on the stage.
+fn name_of(playground: Playground, id: &str) -> String {
     playground.stage.with_untracked(|stage| {
-        stage.nodes.iter().find(|node| node.id == id).map_or(id, view::Node::short_name).to_owned()
+        stage.nodes.iter().position(|node| node.id == id).map_or(id, |index| stage.name(index)).to_owned()
     })
 }
 

@@ -3,8 +3,9 @@
 use lab::runtime::state::Figure;
 use leptos::prelude::*;
 use view::lens::LensKind;
+use view::seconds;
 
-use crate::playground::{Playground, use_playground};
+use crate::playground::{Event, Playground, use_playground};
 use crate::reactive::Memo;
 
 use super::Frame;
@@ -13,21 +14,27 @@ use super::Frame;
 #[component]
 pub fn Metrics() -> impl IntoView {
     let playground = use_playground();
-    let now = move |playground: Playground| {
-        playground.revision.track();
-        playground.read(session::Session::figures)
+    let figures = Memo::new(move |_| (playground.figures(), playground.second().map(Playground::figures)));
+    let start_us = Memo::new(move |_| playground.comparison_start_us());
+    let period = move || match start_us.get() {
+        0 => "Whole run".to_owned(),
+        start_us => format!("Since {}", seconds(start_us)),
     };
-    let figures = Memo::new(move |_| {
-        let others = playground.second().map(now);
-        (now(playground), others)
-    });
+    let period_note = move || {
+        (start_us.get() > 0).then(|| {
+            view! {
+                <p>"A compared setting changed then. Percentiles and shares need the whole run."</p>
+                <button on:click=move |_| playground.send(Event::CompareWholeRuns)>"Compare from the start"</button>
+            }
+        })
+    };
     let heads = Memo::new(move |_| Some([playground.side_label()?, playground.second()?.side_label()?]));
     let head = move || {
         heads.get().map(|[first, second]| {
             view! {
                 <thead>
                     <tr>
-                        <th scope="col"><span class="unseen">"Metric"</span></th>
+                        <th scope="col">{period}</th>
                         <th scope="col">{first}</th>
                         <th scope="col">{second}</th>
                         <th scope="col">"Ratio"</th>
@@ -39,13 +46,14 @@ pub fn Metrics() -> impl IntoView {
     let rows = move || {
         let (figures, others) = figures.get();
         let row = |(place, figure): (usize, Figure)| {
-            let other = others.as_ref().and_then(|others| others.get(place)).map(|other| {
+            let other = others.as_ref().and_then(|others| others.get(place));
+            let differs = other.is_some_and(|other| *other != figure);
+            let other = other.map(|other| {
                 view! {
                     <td>{other.text.clone()}</td>
-                    <td>{ratio(figure.value, other.value)}</td>
+                    <td>{if differs { ratio(figure.value, other.value) } else { "equal".to_owned() }}</td>
                 }
             });
-            let differs = other.is_some() && others.as_ref().is_some_and(|others| others[place].value != figure.value);
             view! {
                 <tr class:differs=differs>
                     <th scope="row">{figure.name}</th>
@@ -62,6 +70,7 @@ pub fn Metrics() -> impl IntoView {
                 {head}
                 <tbody>{rows}</tbody>
             </table>
+            {period_note}
             <button data-addon="statistics" aria-haspopup="dialog">"Statistics over seeds…"</button>
         </Frame>
     }
@@ -70,9 +79,6 @@ pub fn Metrics() -> impl IntoView {
 
 /// How many times the first the second is, to two digits.
 fn ratio(first: u64, second: u64) -> String {
-    if first == second {
-        return "equal".to_owned();
-    }
     if first == 0 || second == 0 {
         return String::new();
     }

@@ -4,6 +4,7 @@ use lab::InputError;
 use lab::input::sites::{SITES_MAX, SiteFault};
 use leptos::prelude::*;
 use search::single_faults::sites::{Case, Fault, Loss, Row, SurvivalTable, Verdict, cluster_of};
+use session::Session;
 use session::sites::SiteEdit;
 use view::Stage;
 
@@ -23,6 +24,16 @@ pub fn Table() -> impl IntoView {
     let survival = Survival::follow(playground);
     let is_guided = Memo::new(move |_| tours.kind() == Some(tours::StepKind::Guided));
 
+    let is_outdated = Memo::new(move |_| {
+        playground.revision.track();
+        playground.read(Session::has_changed_membership)
+    });
+    let outdated_note = move || {
+        is_outdated.get().then(|| {
+            view! { <p class="outdated" role="status">"This table is for the cluster before the change of membership."</p> }
+        })
+    };
+
     let body = move || survival.table.with(|table| table.as_ref().map(|table| rows(table, is_guided, survival)));
     let method = move || {
         survival.table.with(|table| table.as_ref().map(|table| format!("{} {}", table.latency_text(), table.method)))
@@ -35,6 +46,7 @@ pub fn Table() -> impl IntoView {
     };
     view! {
         <section class="survival" aria-label="Survival table" aria-busy=move || survival.is_stale.get().to_string() tabindex="0">
+            {outdated_note}
             {body}
             {move || (!is_guided.get()).then(foot)}
         </section>

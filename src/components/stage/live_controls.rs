@@ -29,7 +29,8 @@ pub fn LiveControls() -> impl IntoView {
         let with_param = |control: &Control| {
             Some((Control { value: None, ..*control }, params.iter().find(|param| param.key == control.key)?))
         };
-        let with_params = |controls: &[Control]| controls.iter().filter_map(with_param).collect::<Vec<_>>();
+        let is_offered = |control: &&Control| playground.offers_setting(control.key);
+        let with_params = |all: &[Control]| all.iter().filter(is_offered).filter_map(with_param).collect::<Vec<_>>();
         match app.attempt.get() {
             Some(attempt) => with_params(&attempt.challenge.controls),
             None if tours.step.with(|step| step.as_ref().is_some_and(|step| !step.uses_settings)) => Vec::new(),

@@ -143,6 +143,11 @@ fn NodeView(index: usize) -> impl IntoView {
         })
     });
     let outline = move |path: fn(&Outlines) -> &str| move || outlines.with(|all| path(all).to_owned());
+    // Most nodes of two runs differ, so that mark stays too close to its node to touch a neighbor's.
+    let glow = move || {
+        let is_close = differs.get() && !lit.get() && !blamed.get();
+        outlines.with(|all| if is_close { all.hit_area.clone() } else { all.glow.clone() })
+    };
     let place = Memo::new(move |_| {
         node.with(|node| node.as_ref().map(|node| format!("translate({} {})", node.position.x, node.position.y)))
     });
@@ -196,7 +201,7 @@ fn NodeView(index: usize) -> impl IntoView {
     };
 
     view! {
-        <path class="glow" class:lit=move || lit.get() class:differs=move || differs.get() class:blamed=move || blamed.get() transform=move || place.get() d=outline(|it| &it.glow)></path>
+        <path class="glow" class:lit=move || lit.get() class:differs=move || differs.get() class:blamed=move || blamed.get() transform=move || place.get() d=glow></path>
         <g
             class="node"
             class:picked=move || picked.get()

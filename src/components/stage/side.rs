@@ -14,7 +14,7 @@ use crate::reactive::Memo;
 #[component]
 pub fn Side() -> impl IntoView {
     let (playground, tours) = (use_playground(), use_router().tours());
-    let name = move || playground.side_label();
+    let name = Memo::new(move |_| playground.side_label());
     // A violation, else an outage, else the callout.
     let summary = Memo::new(move |_| {
         let title = playground.caption.with(|caption| caption.title.clone());
@@ -44,7 +44,7 @@ pub fn Side() -> impl IntoView {
     view! {
         <div class="side" class:is-violated=move || is_violated.get()>
             <div>
-                <h1>{name}</h1>
+                <h1>{move || name.get()}</h1>
                 <p>{move || summary.get()}</p>
             </div>
             {move || is_violated.get().then(Causes)}

@@ -1,6 +1,7 @@
 //! Opens and closes comparisons and explanations, which exclude each other, and previews branches.
 
 use lab::InputError;
+use serde_json::Value;
 use session::Contrast;
 use view::Picture;
 use view::lens::system;
@@ -63,6 +64,25 @@ impl Player {
         self.halt();
         self.on_run_changed();
         result
+    }
+
+    pub(super) fn compare_whole_runs(&mut self) -> Result<(), InputError> {
+        let Some(comparison) = &self.comparison else { return Ok(()) };
+        let run = comparison.contrast.settled_first(&self.first.session.run());
+        self.replay_as_move(&run, "You compared the runs from their start.".to_owned())
+    }
+
+    /// Opens the comparison in the result of [`Player::save`], if that has one.
+    pub(super) fn restore_comparison(&mut self, saved: &Value) -> Result<(), InputError> {
+        if let Some(earlier) = saved["earlier_system"].as_str() {
+            self.compare(self.system_contrast(earlier)?)
+        } else if let Some(id) = saved["compared_branch"].as_str() {
+            self.compare(Contrast::of_branch(id))
+        } else if let Some(text) = saved["compare"].as_str() {
+            self.compare(Contrast::parse(text, self.lab())?)
+        } else {
+            Ok(())
+        }
     }
 
     pub(super) fn preview_of(&self, branch: &str) -> Option<BranchPreview> {

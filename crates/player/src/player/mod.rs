@@ -218,6 +218,7 @@ impl Player {
             Event::CompareWith(text) => self.compare(Contrast::parse(&text, lab)?)?,
             Event::CompareSystem(text) => self.compare_system(&text)?,
             Event::CompareWithout(step) => self.compare_without(step)?,
+            Event::CompareWholeRuns => self.compare_whole_runs()?,
             Event::MarkDiffering(nodes) if let Some(it) = &mut self.comparison => it.differing = nodes,
             Event::MarkDivergence(time_us) if let Some(it) = &mut self.comparison => it.divergence_us = time_us,
             Event::MarkDiffering(_) | Event::MarkDivergence(_) => {}

@@ -59,6 +59,11 @@ impl Player {
                 run.settings.reset(param);
             }
         }
+        // A value that was chosen earlier must not undo its flaw, or stay without a control.
+        let decided = [variant.flaw, variant.ignored].concat();
+        for param in self.lab().params.iter().filter(|param| decided.contains(&param.key)) {
+            run.settings.reset(param);
+        }
         if self.lab().takes_system() {
             // An example is another system. The same ids belong to other components, and its summary assumes the default
             // settings. A run from Find a bug, for one, has its scheduled events off.
@@ -80,7 +85,7 @@ impl Player {
     pub(super) fn restore(&mut self, saved: &Value) -> Result<(), InputError> {
         self.resume(Session::of_kept(self.catalog, &saved["open"])?);
         self.history = History::from_json(self.catalog, &saved["before"]);
-        saved["earlier_system"].as_str().map_or(Ok(()), |earlier| self.compare(self.system_contrast(earlier)?))
+        self.restore_comparison(saved)
     }
 
     /// Shows a session where it was left, and returns the one that it replaces.

@@ -27,7 +27,9 @@ impl Player {
     pub(super) fn summarize_sites(&mut self, verdict: &str, details: &str) {
         self.first.session.survival = Some(verdict.to_owned());
         self.refresh();
-        if let Some(sentence) = self.first.captions.site_edit.take() {
+        if let Some(sentence) = self.first.captions.site_edit.take()
+            && !self.first.session.has_changed_membership()
+        {
             self.remark(remark::survival(verdict, details, &sentence));
         }
     }

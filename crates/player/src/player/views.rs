@@ -1,6 +1,7 @@
 //! Read-only access to the player.
 
 use lab::InputError;
+use lab::runtime::state::Figure;
 use render::{Rect, Viewport};
 use serde_json::{Value, json};
 use session::explanation::Explanation;
@@ -121,6 +122,25 @@ impl Player {
         Some(self.comparison()?.label(side, &self.first.session))
     }
 
+    /// One side's metrics. Those of two runs side by side cover the same period, from [`Comparison::start_us`] on.
+    pub fn figures(&self, side: Side) -> Vec<Figure> {
+        let session = self.run(side).session();
+        self.comparison().map_or_else(|| session.figures(), |comparison| comparison.figures(side, session))
+    }
+
+    /// Whether a setting may have a control. It has none if that would contradict a variant on the screen.
+    pub fn offers_setting(&self, key: &str) -> bool {
+        let run = self.first.session.run_as_opened();
+        !run.ignores_setting(key) && !self.comparison().is_some_and(|it| it.contrast.is_decided_by_variant(run, key))
+    }
+
+    /// Whether the run is a bug's recording on the way to its end, where playback will stop.
+    pub fn is_showing_bug(&self) -> bool {
+        let session = &self.first.session;
+        let Some(end) = &session.run_as_opened().end else { return false };
+        self.playback.stop_us() == Some(end.time_us) && session.time_us() < end.time_us && !session.has_own_move()
+    }
+
     /// The name of the run that [`Event::GoBack`](crate::Event::GoBack) would open.
     pub fn previous_label(&self) -> Option<String> {
         self.history.label(self.first.session.run_as_opened())
@@ -131,9 +151,20 @@ impl Player {
         self.first.to_svg(self.viewport(Side::First), self.playback.shown_us(), theme)
     }
 
-    /// The open run with its branches, and the history, as JSON.
+    /// The open run with its branches and its comparison, and the history, as JSON.
     pub fn save(&self) -> Value {
-        json!({"open": self.first.session.to_kept(), "before": self.history.to_json(), "earlier_system": self.earlier_system()})
+        json!({
+            "open": self.first.session.to_kept(),
+            "before": self.history.to_json(),
+            "compare": self.compare_param(),
+            "compared_branch": self.comparison().and_then(|comparison| comparison.contrast.branch()),
+            "earlier_system": self.earlier_system(),
+        })
+    }
+
+    /// The value of the address's `compare` parameter, if that can express the comparison.
+    fn compare_param(&self) -> Option<&str> {
+        Some(self.comparison()?.contrast.text.as_str()).filter(|text| !text.is_empty())
     }
 
     fn earlier_system(&self) -> Option<&str> {
@@ -157,9 +188,9 @@ impl Player {
         }
         let fragment =
             link::encode(&run)? + &self.earlier_system().map(link::encode_earlier_system).unwrap_or_default();
-        Ok(match self.comparison().map(|comparison| &comparison.contrast.text) {
-            Some(text) if !text.is_empty() => format!("?compare={text}{fragment}"),
-            _ => fragment,
+        Ok(match self.compare_param() {
+            Some(text) => format!("?compare={text}{fragment}"),
+            None => fragment,
         })
     }
 }

@@ -3,6 +3,7 @@
 use netsplit_player::{Event, Output, Side};
 use serde_json::json;
 use session::Contrast;
+use session::compare::{Alignment, DivergenceSearch};
 use view::Picture;
 
 use crate::page::{Page, buggy_run, crash, run};
@@ -83,7 +84,6 @@ fn a_command_that_the_second_run_cannot_take_ends_the_comparison() {
 
 #[test]
 fn showing_the_compared_branch_swaps_the_sides() {
-    let titles = |page: &Page| [Side::First, Side::Second].map(|side| page.player.side_title(side).unwrap());
     let mut page = branched();
     assert_eq!(titles(page.send(Event::Compare(Some(Contrast::of_branch("a"))))), ["Branch b", "Branch a"]);
     let digest_of_b = page.session().state_hash();
@@ -161,5 +161,102 @@ fn a_flaw_consists_of_settings_that_its_variant_overrides() {
             let is_overridden = |key: &&str| variant.overrides.iter().any(|(known, _)| known == key);
             assert!(variant.flaw.iter().all(is_overridden), "{} {}", entry.info.id, variant.id);
         }
+    }
+}
+
+fn titles(page: &Page) -> [String; 2] {
+    [Side::First, Side::Second].map(|side| page.player.side_title(side).unwrap())
+}
+
+fn set_policy(policy: &str) -> Event {
+    Event::ExecuteJson(json!({"do": "set", "key": "policy", "value": policy}))
+}
+
+/// 20 s of random picks and 10 s of least connections, beside round robin.
+fn changed_policy() -> Page {
+    let mut page = Page::open(&json!({"lab": "load-balancing"}));
+    page.send(Event::Seek(20_000_000)).send(set_policy("least-connections")).send(Event::Seek(30_000_000));
+    page.send(Event::CompareWith("set.policy:round-robin".into()));
+    page
+}
+
+#[test]
+fn the_second_run_shares_the_past_before_the_compared_setting_changed() {
+    let mut page = changed_policy();
+    assert_eq!(page.player.comparison().unwrap().start_us(), 20_000_000);
+    assert_eq!(titles(&page), ["Policy: Least connections", "Policy: Round robin"]);
+
+    let runs = [Side::First, Side::Second].map(|side| page.player.run(side).session().run());
+    let mut search = DivergenceSearch::new(&runs).unwrap();
+    let alignment = std::iter::repeat_with(|| search.advance(30_000_000)).flatten().next().unwrap();
+    let Alignment::Diverged(first) = alignment else { panic!("{alignment:?}") };
+    assert!((20_000_000..20_500_000).contains(&first.time_us) && first.text.starts_with("Balancer"), "{first:?}");
+
+    page.send(Event::Seek(19_000_000));
+    assert_eq!(page.session().state_hash(), page.player.run(Side::Second).session().state_hash());
+    assert_eq!(titles(&page), ["Policy: Random"; 2]);
+    assert_eq!(page.player.figures(Side::First), []);
+}
+
+#[test]
+fn both_columns_of_metrics_cover_the_time_since_the_settings_differ() {
+    let page = changed_policy();
+    for (side, policy) in [(Side::First, "least-connections"), (Side::Second, "round-robin")] {
+        let mut alone = Page::open(&json!({"lab": "load-balancing"}));
+        let start = alone.send(Event::Seek(20_000_000)).session().facts().totals;
+        let end = alone.send(set_policy(policy)).send(Event::Seek(30_000_000)).session().facts().totals;
+        let served = end.served - start.served;
+        let mean_ms = (end.latency_sum_us - start.latency_sum_us) / served / 1_000;
+
+        let figures = page.player.figures(side);
+        let text = |name: &str| figures.iter().find(|figure| figure.name == name).map(|figure| figure.text.clone());
+        assert_eq!(text("Client served"), Some(format!("+{served}")));
+        assert_eq!(text("Client mean latency"), Some(format!("{mean_ms} ms")));
+        assert_eq!([text("p99"), text("Mean response")], [None, None], "they would include the time before");
+    }
+}
+
+#[test]
+fn each_change_of_the_compared_setting_moves_the_heading_and_the_start() {
+    let mut page = changed_policy();
+    page.send(set_policy("p2c")).send(Event::Seek(32_000_000)).send(set_policy("random"));
+    assert_eq!(titles(&page), ["Policy: Random", "Policy: Round robin"]);
+    assert_eq!(page.player.comparison().unwrap().start_us(), 32_000_000);
+    assert_eq!(page.send(Event::Undo).player.comparison().unwrap().start_us(), 30_000_000);
+}
+
+#[test]
+fn comparing_whole_runs_gives_each_its_setting_from_the_start() {
+    let mut page = changed_policy();
+    page.send(Event::CompareWholeRuns).wait(2_000);
+    for (side, policy) in [(Side::First, "least-connections"), (Side::Second, "round-robin")] {
+        let mut alone = run(&json!({"lab": "load-balancing", "set": {"policy": policy}})).open().unwrap();
+        alone.seek(30_000_000);
+        assert_eq!(page.player.figures(side), alone.figures());
+    }
+}
+
+#[test]
+fn a_request_for_other_virtual_nodes_changes_only_the_first_ring_and_its_heading() {
+    let mut page = Page::open(&json!({"lab": "hash-ring"}));
+    page.send(Event::CompareWith("set.vnodes:1".into())).send(Event::Seek(500_000));
+    page.send(Event::ExecuteJson(json!({"do": "request", "node": "a1", "op": {"virtual-nodes": 32}})));
+    assert_eq!(titles(&page), ["Virtual nodes per weight: 32", "Virtual nodes per weight: 1"]);
+    assert_eq!(page.player.run(Side::Second).session().applied(), 0);
+}
+
+#[test]
+fn every_kind_of_comparison_survives_a_reload() {
+    let branch = Event::Compare(Some(Contrast::of_branch("a")));
+    for event in [Event::CompareWith(SLOW.into()), Event::CompareWith("fixed-timeout".into()), branch] {
+        let mut page = branched();
+        let mut reloaded = Page::raft();
+        reloaded.send(Event::Restore(page.send(event).player.save()));
+        assert_eq!(titles(&reloaded), titles(&page));
+        let [before, after] = [&page, &reloaded].map(|page| page.player.run(Side::Second).session().state_hash());
+        assert_eq!(after, before);
+
+        reloaded.send(Event::Restore(page.send(Event::Compare(None)).player.save()));
+        assert!(reloaded.player.comparison().is_none());
     }
 }

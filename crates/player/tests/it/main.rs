@@ -1,6 +1,7 @@
 //! The player's behavior, driven as the page drives it but with a virtual clock.
 
 mod actions;
+mod address;
 mod architecture;
 mod by_hand;
 mod caption;

@@ -123,3 +123,19 @@ fn a_drag_slows_the_labels_and_the_story_catches_up_at_its_end() {
     dragged.send(Event::CancelDrag).wait(200).send(Event::Step(1));
     assert_eq!(dragged.story(), plain.wait(200).send(Event::Step(1)).story());
 }
+
+#[test]
+fn a_bug_is_being_shown_until_its_recording_ends_or_the_reader_moves() {
+    let recording = crate::page::buggy_run();
+    let end_us = recording["end"]["time_us"].as_u64().unwrap();
+    let watch = || {
+        let mut page = Page::open(&recording);
+        assert!(!page.send(Event::Seek(0)).player.is_showing_bug(), "a link to the same run is no showing");
+        assert!(page.send(Event::StopAt(Some(end_us))).play().player.is_showing_bug());
+        page
+    };
+
+    assert!(watch().wait(100).send(Event::Pause).player.is_showing_bug());
+    assert!(!watch().send(Event::SetSpeed(Some(1.0))).wait(5_000).player.is_showing_bug());
+    assert!(!watch().send(crate::page::crash("n4")).player.is_showing_bug());
+}

@@ -91,3 +91,16 @@ fn losing_half_of_the_servers_is_explained_by_the_lost_majority() {
     assert!(captions.last().unwrap().contains("has only 2 of 4 members"), "{captions:#?}");
     assert_eq!(page.stage().scene.as_ref().unwrap().callout.as_ref().unwrap().title, "No majority is left.");
 }
+
+#[test]
+fn the_survival_verdict_is_withdrawn_while_the_membership_is_another() {
+    let verdict = "Writes stop if you lose Oslo.";
+    let mut page = open();
+    page.send(Event::SummarizeSites { verdict: verdict.into(), details: String::new() }).send(crate::page::crash("n3"));
+    assert_eq!(page.session().goal().title, verdict, "a fault changes no membership");
+
+    page.send(Event::ExecuteJson(json!({"do": "request", "node": "n1", "op": {"remove-server": "n3"}})));
+    assert!(page.session().has_changed_membership());
+    assert_eq!(page.session().goal().title, "Will this cluster survive?");
+    assert_eq!(page.send(Event::Undo).session().goal().title, verdict);
+}

@@ -7,7 +7,7 @@
 use serde::Serialize;
 use serde_json::Value;
 use sim::hash::StableHasher;
-use sim::{Map, Presence};
+use sim::{Command, Map, Presence};
 use view::narration::Sentence;
 
 use super::Session;
@@ -176,7 +176,11 @@ impl DivergenceSearch {
         *reached_us = record.time_us;
         // Within the shared prefix, a step's number is its identity.
         let identity = |step: u64| identities.get(step.checked_sub(self.shared_steps + 1)? as usize).copied();
-        let hashes = hashes(session, &record, record.cause.map(|cause| identity(cause).unwrap_or(cause)));
+        let hashes = match record.event {
+            // Two values of a setting are the question. The answer is the first step in which they make a difference.
+            PlainEvent::Command(Command::Set { key, .. }) => [StableHasher::of(&key); 3],
+            _ => hashes(session, &record, record.cause.map(|cause| identity(cause).unwrap_or(cause))),
+        };
         let lane = self.lanes.entry(record.node().map_or("", |node| session.names.of(node)).to_owned()).or_default();
         identities.push(StableHasher::of(&(hashes[0], (lane.matched + lane.unmatched[side].len()) as u64)));
         let candidate = lane.unmatched[1 - side].first();

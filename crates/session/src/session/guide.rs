@@ -30,7 +30,10 @@ impl Session {
             return Goal { title: title.into(), text: text.into(), ..Goal::default() };
         }
         if !self.sites().is_empty() {
-            let title = self.survival.as_deref().unwrap_or("Will this cluster survive?");
+            let title = match &self.survival {
+                Some(verdict) if !self.has_changed_membership() => verdict,
+                _ => "Will this cluster survive?",
+            };
             let text = "Drag a server to another site, or select a site or link. A row plays its failure.";
             return Goal { title: title.into(), text: text.into(), ..Goal::default() };
         }

@@ -14,6 +14,7 @@ pub mod diff;
 mod display_names;
 mod distance;
 mod edits;
+mod flaw;
 mod gestures;
 mod guide;
 mod handled;
@@ -35,7 +36,7 @@ use std::cell::RefCell;
 
 use render::layout::reveal::Reveal;
 use serde_json::Value;
-use sim::{Command, Map, MessageId, NodeId, Presence};
+use sim::{Command, Map, MessageId, NodeId, Presence, Stamped};
 use view::layout::{self, Position};
 
 pub use edits::{Edit, ListedCommand};
@@ -391,6 +392,13 @@ impl Session {
     #[must_use]
     pub fn applied(&self) -> usize {
         self.core.position().applied
+    }
+
+    /// The commands of this branch that have been applied up to now.
+    pub(crate) fn applied_commands(&self) -> Vec<Stamped<Value>> {
+        let mut commands = self.run().commands;
+        commands.truncate(self.applied());
+        commands
     }
 
     /// Forgets the kinds of the messages that no branch has a command for.

@@ -152,6 +152,7 @@ impl Session {
         }
         if let Some(scene) = &mut stage.scene {
             mark_conditions(scene, &stage.nodes);
+            scene.controls.retain(|control| !self.run.ignores_setting(control.key));
             // With distance as latency, the picture must show the real distances. In a still, they matter only after a move.
             let is_plain_still = self.reveal.annotations.still.is_some() && !stage.nodes.iter().any(|node| node.moved);
             if net.distance_us() > 0 && !is_plain_still {

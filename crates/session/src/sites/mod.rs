@@ -16,6 +16,7 @@ use view::sites::{Site, SiteLink};
 
 pub use edit::{LEARNERS_KEY, SiteEdit};
 
+use crate::operation::changes_membership;
 use crate::{Run, Session};
 
 /// The cluster that sites open with: two data centers, and a third that has no server yet.
@@ -125,6 +126,15 @@ impl Session {
     #[must_use]
     pub fn sites(&self) -> &Sites {
         self.run_as_opened().sites()
+    }
+
+    /// Whether a command so far has asked for other members than the run began with. The survival table is about those.
+    #[must_use]
+    pub fn has_changed_membership(&self) -> bool {
+        self.applied_commands().iter().any(|stamped| match &stamped.command {
+            Command::Request { op, .. } => changes_membership(op),
+            command => matches!(command, Command::RemoveNode(_)),
+        })
     }
 
     /// The nodes of each site.

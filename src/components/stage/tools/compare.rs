@@ -23,7 +23,8 @@ pub fn CompareForm() -> impl IntoView {
     let variant = playground.variant.get_untracked().id;
     let variants = lab.variants.iter().filter(|other| other.id != variant);
     let mut options: Vec<_> = variants.map(|other| (other.id.to_owned(), variant_label(other))).collect();
-    options.extend(lab.params.iter().map(|param| (url_key(param), param.title.to_owned())));
+    let has_effect = |param: &&ParamInfo| !playground.read(|it| it.run_as_opened().ignores_setting(param.key));
+    options.extend(lab.params.iter().filter(has_effect).map(|param| (url_key(param), param.title.to_owned())));
 
     let difference = field(options.first().map_or("", |(id, _)| id));
     let value = field("");

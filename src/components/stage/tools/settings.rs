@@ -20,9 +20,11 @@ const NETWORK_KEYS: [&str; 3] = [LATENCY.key, IN_ORDER.key, "loss-ppm"];
 pub(super) const RANGE_SEPARATOR: &str = "..";
 
 /// Whether the form has a field for a parameter. Distance has a switch of its own, one machine has no network, sites decide the
-/// numbers of nodes, and a restart would take a lesson's run away.
+/// numbers of nodes, a variant may ignore the parameter, and a restart would take a lesson's run away.
 pub fn is_offered(playground: Playground, router: Router, param: &ParamInfo) -> bool {
-    let is_unused = NETWORK_KEYS.contains(&param.key) && untrack(|| playground.is_one_machine());
+    let is_unused = untrack(|| {
+        NETWORK_KEYS.contains(&param.key) && playground.is_one_machine() || !playground.offers_setting(param.key)
+    });
     let is_fixed = playground.read(|session| {
         session.sites().fixed_setting(param.key, session.run_as_opened().entry.info.scenario.size).is_some()
     });
