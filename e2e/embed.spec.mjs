@@ -242,6 +242,20 @@ test("another origin can show and drive a site's own tour, and read it only if t
   expect(await draw("public.toml")).toHaveProperty("tree");
 });
 
+test("an option that another one would overrule is reported", async ({ page, host }) => {
+  const scenario = 'scenario="raft: Oslo, Paris, Tokyo&#10;elect Oslo"';
+  for (const [attributes, expected] of [
+    [`${scenario} compare="fixed-timeout"`, "compare: cannot be combined with a tour or a scenario"],
+    [`${scenario} run="#v1.abc"`, "run: cannot be combined with scenario"],
+    ['tour="#tour1.abc" run="#v1.abc"', "run: cannot be combined with tour"],
+    ['lab="paxos" set="nodes"', "set.nodes: "],
+  ]) {
+    await host.open(`<netsplit-lab ${attributes}></netsplit-lab>`);
+    const alert = expected.startsWith("run") ? labOf(page).getByRole("alert") : inside(labOf(page)).locator(".problem").first();
+    await expect(alert).toContainText(expected, { timeout: 60_000 });
+  }
+});
+
 test("a hostile host is refused with a reason, runs nothing and loses nothing", async ({ page, host, baseURL }) => {
   host.put("sibling.html", "<!doctype html>");
   await host.open('<iframe src="sibling.html"></iframe>', null);

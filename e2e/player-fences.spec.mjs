@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { pictureName } from "../packages/embed/fence/picture-name.js";
-import { call, labOf, scrollTo } from "./embed-helpers.mjs";
+import { call, labOf, observed, scrollTo } from "./embed-helpers.mjs";
 import { expect, expectAccessible } from "./fixtures.mjs";
 import { test } from "./hosts.mjs";
 import { CAPTIONS, DRAWING, STORY, animate, captionOf, control, expectAtEndOf, expectMoving, fence, openDrawnAhead, watchWasm, withMetadata } from "./player-helpers.mjs";
@@ -22,7 +22,6 @@ test("ten fences that were drawn ahead play and print without the simulator", as
   const wasm = watchWasm(context);
   const pictures = Array.from({ length: 10 }, (_, index) => pictureFor(`${STORY}# ${index}`));
   await openDrawnAhead(host, baseURL, pictures.map(([text]) => fence(text)).join(""), pictures);
-  await expect(page.locator("svg.still")).toHaveCount(10);
   for (const lab of await page.locator("netsplit-lab").all()) {
     await scrollTo(lab);
     await expectMoving(lab);
@@ -32,6 +31,27 @@ test("ten fences that were drawn ahead play and print without the simulator", as
   await expect(page.locator("svg.still:visible")).toHaveCount(10);
   await expect(page.locator("iframe")).toHaveCount(0);
   expect(wasm).toEqual([]);
+});
+
+test("fences far off screen download nothing until the reader comes near, or prints", async ({ page, context, host, baseURL }) => {
+  const requested = [];
+  context.on("request", (request) => requested.push(request.url()));
+  const downloads = () => requested.filter((url) => /\.wasm$|stills\.html$|\.netsplit\.svg/.test(url));
+  const fences = [STORY, `${STORY}# not drawn`, 'lab = "gateway"\nlens = "checks"'].map(fence);
+  await openDrawnAhead(host, baseURL, `${"<br>".repeat(1000)}${fences.join("<br>".repeat(1000))}`, [[STORY, animate()]]);
+  await expect(page.locator("netsplit-lab")).toHaveCount(3);
+  await observed(page);
+  // Nothing signals a download that does not begin. The hidden frame would open within two seconds.
+  await page.waitForTimeout(2500);
+  expect(downloads()).toEqual([]);
+
+  await page.pdf();
+  expect(downloads().join()).toContain(pictureName(STORY));
+  await scrollTo(labOf(page));
+  await expectMoving(labOf(page));
+  expect(downloads().filter((url) => !url.includes(".netsplit.svg"))).toEqual([]);
+  await scrollTo(labOf(page, 2));
+  await expect(labOf(page, 2)).toHaveJSProperty("status", "ready", DRAWING);
 });
 
 test("a TOML fence keeps its height and id, and its built-in buttons need no simulator", async ({ page, context, host, baseURL }) => {

@@ -1,6 +1,6 @@
 // One post, built by real site generators and loaded directly. docs/examples/README.md says how to add those beyond VitePress.
 import { buildPost } from "../docs/examples/posts/build.mjs";
-import { ready, scrollTo } from "./embed-helpers.mjs";
+import { observed, ready, scrollTo } from "./embed-helpers.mjs";
 import { expect } from "./fixtures.mjs";
 import { test } from "./hosts.mjs";
 
@@ -16,6 +16,11 @@ for (const generator of (process.env.NETSPLIT_GENERATORS ?? "vitepress").split("
       await page.goto(`${host.url}post/`);
       // The scenarios have a player, and the TOML fence has none.
       const printed = page.locator(".captions .of-still, .printed svg");
+      await expect(page.locator("netsplit-lab")).toHaveCount(CAPTIONS.length);
+      for (const lab of await page.locator("netsplit-lab").all()) {
+        await scrollTo(lab);
+        await observed(page);
+      }
       await expect(printed).toHaveCount(CAPTIONS.length, { timeout: 60_000 });
       await page.emulateMedia({ media: "print" });
       await expect(page.locator("netsplit-lab svg:visible")).toHaveCount(CAPTIONS.length);

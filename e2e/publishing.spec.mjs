@@ -34,8 +34,8 @@ test("the page and the command line take the same fences for figures", async ({ 
   expect(captions(await page.locator("netsplit-lab").evaluateAll((labs) => labs.map((lab) => lab.getAttribute("figure"))))).toEqual(accepted);
 });
 
-test("a figure without a player that was never in view has a first picture, and prints its result and caption", async ({ page, host, baseURL }) => {
-  await host.open(`<hr>${fence('lab = "raft-election"\ncaption = "One <b> is down."')}<hr>${fence(`${WAITING}\ncaption = "Unloaded."`)}`, `${baseURL}fence.js`);
+test("a figure without a player that is near but not in view has a first picture, and prints its result and caption", async ({ page, host, baseURL }) => {
+  await host.open(`${"<br>".repeat(70)}${fence('lab = "raft-election"\ncaption = "One <b> is down."')}<hr>${fence(`${WAITING}\ncaption = "Unloaded."`)}`, `${baseURL}fence.js`);
   const [opening, printed] = [".opening svg", ".printed svg"].map((selector) => page.locator(selector));
   await expect(printed).toContainText("One <b> is down.", { timeout: 60_000 });
   await expect(labOf(page)).toHaveJSProperty("status", "poster");

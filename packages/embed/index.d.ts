@@ -15,7 +15,7 @@ export interface LabOptions {
   seed?: number;
   /** Parameters of the lab. */
   set?: Settings;
-  /** A shared link or its `#v1.…` fragment. Overrides `lab`, `variant`, `seed` and `set`. */
+  /** A shared link or its `#v1.…` fragment. It cannot be combined with `variant`, `seed` or `set`. */
   run?: string;
   /** The id of a built-in tour, a `#tour1.…` link, or a `.toml` or `.netsplit` path on the app's origin, relative to the app and not your page. */
   tour?: string;
@@ -53,11 +53,11 @@ export interface LabOptions {
   speed?: number;
   /** `auto`, the default, is dark whenever the surrounding text is light. */
   theme?: Theme;
-  /** Open lenses, separated by commas. They are visible with `controls: "full"`. */
+  /** Open lenses, separated by commas. They need `controls: "full"`, or `guide: false` without `controls`. */
   lens?: string;
   /** The stage's view. */
   stage?: "network" | "ring" | "space-time" | "sequence";
-  /** A second run beside the first: a variant, or `set.KEY:VALUE`. */
+  /** A second run beside the first: a variant, or `set.KEY:VALUE`. Not with `tour`, `scenario` or `challenge`. */
   compare?: string;
   /** `minimal`, the default, has the guide, the stage and the timeline. `full` adds the header and the panel. */
   controls?: "full" | "minimal" | "none";

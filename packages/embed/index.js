@@ -232,6 +232,9 @@ class Lab extends (globalThis.HTMLElement ?? Object) {
     }
     // From disk, a folder is a directory listing. Only the single file works there.
     if (/^file:.*\/$/.test(this.#app)) return this.#fail("it needs a web server");
+    // An address has one fragment, so the app would not learn of a second.
+    const [subject, extra] = ["scenario", "tour", "run"].filter((name) => this.getAttribute(name));
+    if (extra && (subject === "scenario" || this.getAttribute("tour").includes("#"))) return this.#fail(`${extra}: cannot be combined with ${subject}`);
     this.#button.ariaLabel = `Start the lab: ${this.#label()}`;
     this.#box.replaceChildren(this.#poster, this.#button);
     this.#followTheme();
@@ -265,8 +268,12 @@ class Lab extends (globalThis.HTMLElement ?? Object) {
     url.search = this.getAttribute("query") ?? url.search;
     const put = (name, value) => value && url.searchParams.set(name, value);
     for (const name of PARAMETERS) put(name, this.getAttribute(name));
-    for (const pair of this.getAttribute("set")?.split(/\s+/) ?? []) put(...`set.${pair}`.split("="));
-    for (const pair of this.getAttribute("names")?.split(/,?\s+(?=\w+=)/) ?? []) put(...`name.${pair}`.split(/=(.*)/));
+    // A pair without a value goes to the app too, which reports it.
+    const putPairs = (prefix, pairs = []) => {
+      for (const [key, value = ""] of pairs.map((pair) => pair.split(/=(.*)/))) if (key) url.searchParams.set(prefix + key, value);
+    };
+    putPairs("set.", this.getAttribute("set")?.split(/\s+/));
+    putPairs("name.", this.getAttribute("names")?.split(/,?\s+(?=\w+=)/));
     const [tour, linkedTour] = this.getAttribute("tour")?.split("#") ?? [];
     put("tour", !linkedTour && tour);
     put("chrome", this.getAttribute("controls"));

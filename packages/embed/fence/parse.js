@@ -177,6 +177,7 @@ function readFigure(fields) {
   // A whole explainer makes no sense without its words.
   const isExplainer = step === undefined && Boolean(tour?.endsWith("-explained"));
   const { id, system, run = system && `#system=${encode(system)}`, guide = isExplainer, paused, height, controls, theme, loading } = fields;
+  if (fields.lens && controls !== "full" && (guide || controls)) throw new Error('lens: needs controls = "full" in a figure that has a guide or controls');
   return {
     id,
     caption,

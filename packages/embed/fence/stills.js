@@ -1,7 +1,8 @@
-// Gives each fence without a player two still pictures ahead of time: its result for print, which cannot wait for a download, and its opening,
+// Gives each fence without a player two still pictures as the reader comes near: its result for print, which cannot wait for a download, and its opening,
 // which shows until the figure is live. One hidden frame draws them all, and is then removed.
 import { holdExport } from "../deck/export.js";
 import { figureOf } from "./figure.js";
+import { whenNear } from "./near.js";
 import { locateAll } from "./parse.js";
 
 /** @typedef {import("../index.js").Lab} Lab */
@@ -137,7 +138,12 @@ function prepare(lab, figure, home) {
   // A deck loads each figure ahead of its slide, so it needs no opening.
   if (lab.hasAttribute("data-slide")) return prepareSlide({ lab, figure, holder: printed, opening: false }, home);
   if (lab.getAttribute("loading") === "click" || obstacle(lab, home)) return;
-  queue.push({ lab, figure, holder: opening, opening: true }, { lab, figure, holder: printed, opening: false });
+  whenNear(lab).then(() => {
+    if (!printed.isConnected) return;
+    queue.push({ lab, figure, holder: opening, opening: true }, { lab, figure, holder: printed, opening: false });
+    // The other figures that have just come near join the queue first.
+    queueMicrotask(() => isDrawing || drawQueue(home));
+  });
 }
 
 /** @param {string} home */

@@ -77,6 +77,7 @@ function sourcesOf(lab, figure, home) {
   const options = { animation: { source: text, width: findSlide(lab) && SLIDE_WIDTH_PX } };
   return {
     fallback,
+    address,
     fetch: address && !address.startsWith("file:") ? () => fetchDrawn(lab, text, address) : undefined,
     draw: canDraw ? (signal, onProgress) => drawAnimation(lab, { figure, options }, { home, signal, onProgress }) : undefined,
     // From disk, a script can show a file but not read it.

@@ -9,6 +9,7 @@ import { Placeholder } from "../player/placeholder.js";
 import { plainImage } from "../player/plain-image.js";
 import { Player } from "../player/player.js";
 import { reportErrors } from "./figure.js";
+import { loadNow, whenNear } from "./near.js";
 import { captionsOf } from "./outline.js";
 
 /** @typedef {import("../index.js").Lab} Lab */
@@ -19,6 +20,7 @@ import { captionsOf } from "./outline.js";
  * @typedef {object} Sources
  * @property {import("./images.js").Replaced} [image] The image that the figure replaces, which has been read.
  * @property {() => Promise<Animation | undefined>} [fetch]
+ * @property {string} [address] Where `fetch` looks.
  * @property {(signal: AbortSignal, onProgress: (share: number) => void) => Promise<Animation>} [draw]
  * @property {string} [unreadable] The address of a picture that can only be shown as an image.
  * @property {HTMLImageElement} [fallback] The element's own image, which shows in place of a placeholder.
@@ -116,6 +118,7 @@ export class Story {
    * @param {string} action
    */
   async act(action) {
+    loadNow(this.#lab);
     await this.#loaded;
     const player = this.#player;
     if (!player || player.mode === "live" || this.#disposed.signal.aborted) return false;
@@ -161,6 +164,7 @@ export class Story {
   #load() {
     if (!this.#standIn) {
       if (!this.#sources.fallback) this.#placeholder = new Placeholder(this.#captions, this.#layout);
+      if (this.#sources.address) this.#placeholder?.printWith(this.#sources.address);
       this.#showStandIn(this.#placeholder?.element ?? make("slot", { className: "fallback" }));
     }
     this.#placeholder?.showLoading();
@@ -174,6 +178,8 @@ export class Story {
     const { signal } = this.#disposed;
     const { fetch, draw } = this.#sources;
     try {
+      await whenNear(this.#lab);
+      signal.throwIfAborted();
       const animation = (await fetch?.()) ?? (await draw?.(signal, (share) => this.#placeholder?.showProgress(share)));
       if (signal.aborted) return;
       if (animation) this.#show(animation, this.#lab.offsetHeight && this.#lab.parentElement?.offsetHeight);

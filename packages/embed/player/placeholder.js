@@ -27,6 +27,14 @@ export class Placeholder {
     this.element = makeIsolated("player", [PLAYER_SHEET], this.#probe.element, this.#body);
   }
 
+  /**
+   * Adds a picture that only a printout has. A browser downloads a hidden lazy image no sooner than it prints.
+   * @param {string} address
+   */
+  printWith(address) {
+    this.#body.prepend(make("img", { loading: "lazy", alt: "", src: `${address}#still` }));
+  }
+
   showLoading() {
     this.element.classList.remove("finished");
     this.#progress.removeAttribute("value");

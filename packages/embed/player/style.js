@@ -77,6 +77,7 @@ button { height: 36px; padding: 0 4px; border: 0; background: none; color: inher
 /* About as tall as a typical player, which can then take its place exactly. */
 .placeholder { justify-content: center; gap: 12px; min-height: min(80vw + 80px, 520px); text-align: center }
 .placeholder ol { display: grid; gap: .4em; max-height: 280px; min-height: 0; margin: 0; padding: 0; overflow: hidden; list-style: none; line-height: 1.35; overflow-wrap: anywhere }
+.placeholder img { display: none; max-width: 100%; min-height: 0; margin-inline: auto }
 .placeholder.fitted { min-height: 0 }
 .placeholder.on-slide { font-size: min(1em, 22px) }
 .placeholder label { display: grid; justify-items: center; gap: 4px; font-size: var(--small) }
@@ -98,6 +99,7 @@ progress { width: min(100%, 240px); accent-color: var(--accent) }
   .captions p:not(.of-still) { visibility: hidden }
   .picture { print-color-adjust: exact }
   .placeholder { min-height: 0 }
+  .placeholder img { display: block }
   .placeholder ol { max-height: none }
 }
 @media (forced-colors: active) {
