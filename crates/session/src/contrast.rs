@@ -118,6 +118,7 @@ impl Contrast {
                     && let Some(index) = latest_change(first, &compared)
                 {
                     second = fork(first, index, &settings, &compared);
+                    settings = first.settings.clone();
                 }
             }
         }

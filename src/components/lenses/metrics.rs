@@ -23,7 +23,7 @@ pub fn Metrics() -> impl IntoView {
     let period_note = move || {
         (start_us.get() > 0).then(|| {
             view! {
-                <p>"A compared setting changed then. Percentiles and shares need the whole run."</p>
+                <p>"These begin at your latest change of the setting. Percentiles and shares need the whole run."</p>
                 <button on:click=move |_| playground.send(Event::CompareWholeRuns)>"Compare from the start"</button>
             }
         })
