@@ -30,7 +30,7 @@ pub fn Table() -> impl IntoView {
     });
     let outdated_note = move || {
         is_outdated.get().then(|| {
-            view! { <p class="outdated" role="status">"This table is for the cluster before the change of membership."</p> }
+            view! { <p class="outdated" role="status">"This table is for the original servers, not for later members."</p> }
         })
     };
 
