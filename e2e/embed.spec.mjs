@@ -251,7 +251,7 @@ test("an option that another one would overrule is reported", async ({ page, hos
     ['lab="paxos" set="nodes"', "set.nodes: "],
   ]) {
     await host.open(`<netsplit-lab ${attributes}></netsplit-lab>`);
-    const alert = expected.startsWith("run") ? labOf(page).getByRole("alert") : inside(labOf(page)).locator(".problem").first();
+    const alert = expected.startsWith("set") ? inside(labOf(page)).locator(".problem").first() : labOf(page).getByRole("alert");
     await expect(alert).toContainText(expected, { timeout: 60_000 });
   }
 });
