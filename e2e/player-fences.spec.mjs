@@ -33,7 +33,9 @@ test("ten fences that were drawn ahead play and print without the simulator", as
   expect(wasm).toEqual([]);
 });
 
-test("fences far off screen download nothing until the reader comes near, or prints", async ({ page, context, host, baseURL }) => {
+test("fences far off screen download nothing until the reader comes near, or prints", async ({ page, context, host, baseURL, complaints }) => {
+  // The second fence has no picture.
+  complaints.allow(/status of 404/);
   const requested = [];
   context.on("request", (request) => requested.push(request.url()));
   const downloads = () => requested.filter((url) => /\.wasm$|stills\.html$|\.netsplit\.svg/.test(url));
