@@ -20,6 +20,7 @@ pub mod link;
 pub mod migration;
 pub mod moment;
 mod operation;
+pub mod period;
 pub mod picture;
 mod positions;
 pub mod readers;
