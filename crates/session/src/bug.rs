@@ -60,7 +60,8 @@ impl Session {
     pub fn bug_sentence(&self, step: u64) -> Option<Sentence> {
         let without = self.steps_without_bug(step..=step).pop()?.narration;
         let mut remark = format!("bug: {}", self.run_as_opened().variant.title);
-        if without.weight > self.narration(step)?.weight {
+        let actual = self.narration(step)?;
+        if without.weight > actual.weight && without.statement.action != actual.statement.action {
             remark = format!("{remark}; without it, {}", self.reworded(&without.statement.headline()));
         }
 

@@ -122,6 +122,6 @@ fn a_bug_that_acts_in_every_line_is_told_once_and_where_it_leads_to_a_violation(
     let told = |text: &str| outcomes(text).iter().map(|it| it.matches("(bug: ").count()).collect::<Vec<_>>();
     assert_eq!(told("work-queue auto-ack: W1\ntraffic\nwait 3s\nwait 3s\nwait 3s"), [0, 1, 0, 0]);
 
-    let found = outcomes("work-queue auto-ack: W1\nenqueue 1 job\nsettle\nenqueue 1 job\ncrash W1");
+    let found = outcomes("work-queue auto-ack: W1\nenqueue 1 job\nwait 3s\nenqueue 1 job\ncrash W1");
     assert!(found[3].contains("W1 receives job 2 and acks it before the work (bug: "), "{found:#?}");
 }

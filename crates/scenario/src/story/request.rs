@@ -170,8 +170,9 @@ impl Request {
 
     /// The node that gets it if the line names none: a client, or else the leader, or else any that runs.
     pub fn default_node(&self, cast: &Cast) -> Result<MemberId, Problem> {
-        // A fault is meant for one of the named servers, and not for a gateway in front of them.
-        let is_spared = |node: MemberId| self.op.fault == OpFault::Always && !cast[node].takes_name;
+        // A fault without arguments strikes the node that gets it: a named server, and not a gateway in front of them.
+        let strikes_receiver = self.op.fault == OpFault::Always && self.op.args.is_empty();
+        let is_spared = |node: MemberId| strikes_receiver && !cast[node].takes_name;
         let rank = |&node: &MemberId| {
             (!cast[node].is_running(), !cast[node].is_client, Some(node) != cast.leader(), is_spared(node))
         };

@@ -128,7 +128,7 @@ fn no_listed_example_is_a_refused_fault() {
 #[test]
 fn the_picture_of_a_pane_leaves_out_a_hidden_node() {
     let has_search = |text: &str| {
-        let session = last_picture(text);
+        let session = last_picture(text).with_display_names();
         let info = session.run().entry.info.panes().find(|info| info.id == "breakers").unwrap();
         let pane = session.whole_displayed_pane(catalog::catalog(), info.id, &PaneQuery::default()).unwrap();
         picture::pane(&session, info, &pane, Theme::Light, None).contains("Search")
