@@ -125,7 +125,9 @@ impl Request {
 
     /// Whether it impairs or repairs its node.
     pub fn is_fault(&self) -> bool {
-        let is_slowdown = self.op.fault != OpFault::Never && self.op.id == "slow";
+        // A stall with arguments names a part of its node, such as a pipeline's stage.
+        let is_stall = self.op.id == "stall" && self.op.args.is_empty();
+        let is_slowdown = self.op.fault != OpFault::Never && (self.op.id == "slow" || is_stall);
         is_slowdown || is_listed("fails|works", self.op.id)
     }
 
@@ -170,12 +172,7 @@ impl Request {
 
     /// The node that gets it if the line names none: a client, or else the leader, or else any that runs.
     pub fn default_node(&self, cast: &Cast) -> Result<MemberId, Problem> {
-        // A fault without arguments strikes the node that gets it: a named server, and not a gateway in front of them.
-        let strikes_receiver = self.op.fault == OpFault::Always && self.op.args.is_empty();
-        let is_spared = |node: MemberId| strikes_receiver && !cast[node].takes_name;
-        let rank = |&node: &MemberId| {
-            (!cast[node].is_running(), !cast[node].is_client, Some(node) != cast.leader(), is_spared(node))
-        };
+        let rank = |&node: &MemberId| (!cast[node].is_running(), !cast[node].is_client, Some(node) != cast.leader());
         let node = cast.present().filter(|&node| self.is_eligible_node(node, cast)).min_by_key(rank);
         node.ok_or_else(|| Problem::new(format!("no node of this run takes `{}`", self.op.id)))
     }
