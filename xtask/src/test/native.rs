@@ -49,6 +49,7 @@ const SLOW_CATALOG: &[&str] = &[
     "goals::each_goal_comes_true",
     "labs::answers::every_random_move",
     "labs::caption::random_faults",
+    "labs::flaws::exactly_the_settings",
     "labs::long_play::every_lab",
     "labs::long_play::readers_who",
     "labs::purposes::no_move_ends",

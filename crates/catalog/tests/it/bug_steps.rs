@@ -40,7 +40,6 @@ fn the_causes_and_the_explanation_of_every_bug_tell_its_decisive_step() {
         all += &format!("{name}: {step} {}\n", session.bug_sentence(step).unwrap().text);
     }
 
-    println!("{all}");
     assert_eq!(without_step, WITHOUT_FLAG);
     for expected in [
         "raft-election/forgets-vote: 7 n1 starts an election for term 1 and votes for itself (bug: forgets its vote)",
@@ -48,9 +47,10 @@ fn the_causes_and_the_explanation_of_every_bug_tell_its_decisive_step() {
         "distributed-lock/delete-without-owner-check: 142 c1's release deletes c2's lock (bug: ",
         "work-queue/auto-ack: 148 c1 receives job 13 and acks it before the work (bug: acks on delivery)",
         "distributed-files/acks-after-one: 389 d2 gets chunk 22",
+        "): it does not look for a conflict",
         "n4 hears that n6 is alive (bug: never steps down; without it, n4 steps down)",
     ] {
-        assert!(all.contains(expected), "{expected}");
+        assert!(all.contains(expected), "{expected} is not in:\n{all}");
     }
 }
 

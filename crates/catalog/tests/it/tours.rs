@@ -238,7 +238,7 @@ fn two_leaders_one_term_says_what_is_so() {
     assert_eq!(leaders(&session), [pair("n1", 1)]);
     assert_eq!(detail(&session, "n2")["voted_for"], "n1");
     let refusal = told(&session, "n2 refuses");
-    assert_eq!(refusal, "n2 refuses to vote for n3: its vote in term 1 went to n1", "it has read its vote");
+    assert_eq!(refusal, "n2 refuses to vote for n3: it has already voted for n1", "it has read its vote");
     assert!(session.verdicts().iter().all(|verdict| verdict.status != "violated"));
 }
 

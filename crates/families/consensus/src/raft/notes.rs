@@ -80,6 +80,8 @@ pub enum Note {
         from: u64,
         /// The last deleted index.
         to: u64,
+        /// False only with a bug that deletes entries without comparing them.
+        is_conflict: bool,
     },
     /// A follower's consistency check failed: the preceding entry is missing or has another term.
     RejectedEntries {

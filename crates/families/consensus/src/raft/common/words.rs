@@ -123,7 +123,7 @@ fn narrate_note(record: &Record<Raft>, note: &Note, names: &Names) -> Narration 
             let candidate = names.of(*candidate);
             let reason = match reason {
                 VoteRefusal::OldTerm => format!("it is already in term {term}"),
-                VoteRefusal::VotedFor(other) => format!("its vote in term {term} went to {}", names.of(*other)),
+                VoteRefusal::VotedFor(other) => format!("it has already voted for {}", names.of(*other)),
                 VoteRefusal::LogBehind { own, candidate: theirs } => {
                     let newer = if own.term > theirs.term { "has the newer last term" } else { "is longer" };
                     format!(
@@ -150,8 +150,10 @@ fn narrate_note(record: &Record<Raft>, note: &Note, names: &Names) -> Narration 
             };
             shared_event("appends", "append", &entries_text(*from, *to)).because(reason)
         }
-        Note::Truncated { from, to } => {
-            milestone(format!("drops {}", entries_text(*from, *to))).because("its leader's log differs there")
+        Note::Truncated { from, to, is_conflict } => {
+            let reason =
+                if *is_conflict { "its leader's log differs there" } else { "it does not look for a conflict" };
+            milestone(format!("drops {}", entries_text(*from, *to))).because(reason)
         }
         Note::RejectedEntries { conflict } => {
             let rejected = match &record.event {

@@ -165,8 +165,9 @@ impl Logs {
                 let term = server.map_or(entry.term, |server| server.current_term);
                 self.on_apply(board, at, node, entry, term);
             }
-            Note::Truncated { from, .. } => board.see(&CONFLICT, at, |names| {
-                format!("{} drops its entries from index {from} on, which its leader does not have", names.of(node))
+            Note::Truncated { from, is_conflict, .. } => board.see(&CONFLICT, at, |names| {
+                let reason = if *is_conflict { ", which its leader does not have" } else { "" };
+                format!("{} drops its entries from index {from} on{reason}", names.of(node))
             }),
             _ => {}
         }

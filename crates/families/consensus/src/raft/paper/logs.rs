@@ -138,7 +138,7 @@ fn a_conflicting_entry_is_deleted_with_all_that_follow_it() {
 
     run.heal();
     run.wait_ms(200);
-    assert!(run.has_note(N1, &Note::Truncated { from: 2, to: 4 }));
+    assert!(run.has_note(N1, &Note::Truncated { from: 2, to: 4, is_conflict: true }));
     assert_eq!((run.log_terms(N1), run.x_at(N1)), (vec![1, 2, 2], Some(9)));
 
     // When it steps down, the old leader cannot know that its entries are lost, so their outcome is unknown.
@@ -234,7 +234,7 @@ fn a_follower_commits_only_verified_entries() {
     let run = run_with(Bugs::default());
 
     // The first message after the heal has a commit index of 6. n1 has four entries, three of which the leader lacks.
-    assert!(run.has_note(N1, &Note::Truncated { from: 2, to: 4 }));
+    assert!(run.has_note(N1, &Note::Truncated { from: 2, to: 4, is_conflict: true }));
     assert_eq!((run.log_terms(N1), run.x_at(N1)), (vec![1, 2, 2, 2, 2, 2], Some(13)));
     run.assert_safe();
 
@@ -461,7 +461,7 @@ fn the_leader_of_figure_7_repairs_every_follower() {
         assert_eq!(refused, expected, "{node:?} with {old_terms:?}");
 
         let truncated = notes.iter().find_map(|note| match note {
-            Note::Truncated { from, to } => Some((*from, *to)),
+            Note::Truncated { from, to, .. } => Some((*from, *to)),
             _ => None,
         });
         let matching = old_terms.iter().zip(&leader_terms).take_while(|(a, b)| a == b).count();

@@ -92,7 +92,7 @@ impl Script for RaftScript {
             Note::Proposed { index } => format!("puts entry {index} into its log"),
             Note::Appended { from, to } if from == to => format!("appends entry {from}"),
             Note::Appended { from, to } => format!("appends entries {from} to {to}"),
-            Note::Truncated { from, to } => format!("drops entries {from} to {to}"),
+            Note::Truncated { from, to, .. } => format!("drops entries {from} to {to}"),
             Note::RejectedEntries { conflict } => match conflict.term {
                 None => format!("refuses entries: its log ends before {}", conflict.index),
                 Some(term) => format!("refuses entries: it has term {term} there, from {} on", conflict.index),

@@ -43,7 +43,8 @@ impl Server {
         }
         if bug!(fx, truncates_always) && prev_log_index >= snapshot_index {
             // A delayed message deletes entries that were already acknowledged.
-            self.truncate_log(prev_log_index + 1, fx);
+            let is_conflict = entries.first().is_some_and(|entry| !self.log.contains(entry));
+            self.truncate_log(prev_log_index + 1, is_conflict, fx);
         }
 
         // 3. Skip the entries that the log already has. If the next one conflicts, truncate the log there (§5.3).
@@ -51,7 +52,7 @@ impl Server {
         if let Some(first) = new_entries.first()
             && first.index <= self.log.last_index()
         {
-            self.truncate_log(first.index, fx);
+            self.truncate_log(first.index, true, fx);
         }
 
         // 4. Append the new entries.

@@ -69,7 +69,7 @@ impl Server {
     }
 
     /// Deletes the entries from `index` on, if there are any, in memory and on disk.
-    pub(super) fn truncate_log(&mut self, index: u64, fx: &mut Fx<'_, Raft>) {
+    pub(super) fn truncate_log(&mut self, index: u64, is_conflict: bool, fx: &mut Fx<'_, Raft>) {
         let last_log_index = self.log.last_index();
         if index > last_log_index {
             return;
@@ -79,7 +79,7 @@ impl Server {
         let position = self.log.truncate(index);
         fx.truncate(position);
 
-        fx.note(Note::Truncated { from: index, to: last_log_index });
+        fx.note(Note::Truncated { from: index, to: last_log_index, is_conflict });
         if *self.log.members() != old_members {
             fx.note(Note::MembersChanged { members: self.log.members().clone() });
         }

@@ -177,7 +177,7 @@ impl History {
                 }
                 self.stepped_down = Some(node);
             }
-            Note::Truncated { from, to } => {
+            Note::Truncated { from, to, .. } => {
                 self.truncation = Some(Truncation { node, from, to, time_us: record.time_us });
             }
             Note::Applied { ref entry } => {
