@@ -129,7 +129,7 @@ fn the_shelf_holds_what_the_files_say() {
         assert!(lengths.contains(&tour.steps.len()), "{}: {} steps", tour.id, tour.steps.len());
         let asserting = tour.steps.iter().filter(|step| !step.expected.is_empty()).count();
         assert!(asserting >= 2, "{}: {asserting} steps assert their results with `expect`, and two must", tour.id);
-        assert_eq!(link::decode(&link::encode(text(shelved)).unwrap()).unwrap(), text(shelved));
+        assert_eq!(link::decode(&link::encode_verbatim(text(shelved)).unwrap()).unwrap(), text(shelved));
     }
 }
 
