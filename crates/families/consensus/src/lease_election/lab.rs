@@ -16,6 +16,7 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 
 static INFO: LabInfo = LabInfo {
     id: "lease-election",
+    revision: 2,
     title: "Leader election with leases",
     listing: ListingInfo {
         family: "Consensus and leadership",

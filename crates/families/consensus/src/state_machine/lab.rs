@@ -16,6 +16,7 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 
 static INFO: LabInfo = LabInfo {
     id: "state-machine",
+    revision: 2,
     title: "Replicated state machine",
     listing: ListingInfo {
         family: "Consensus and leadership",

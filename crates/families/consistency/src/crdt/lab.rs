@@ -28,6 +28,7 @@ pub(super) const LARGE_VALUES: ParamInfo = display_option("large-values", "Draw 
 
 static INFO: LabInfo = LabInfo {
     id: "crdt",
+    revision: 2,
     title: "CRDTs",
     listing: ListingInfo {
         family: "Consistency",

@@ -49,7 +49,7 @@ macro_rules! template {
 
 static INFO: LabInfo = LabInfo {
     id: "own-node",
-    revision: 2,
+    revision: 3,
     title: "Write your own node",
     listing: ListingInfo {
         family: "Your own",

@@ -24,7 +24,7 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 
 static INFO: LabInfo = LabInfo {
     id: "change-data-capture",
-    revision: 2,
+    revision: 3,
     title: "Change data capture",
     listing: ListingInfo {
         family: "Messaging and events",

@@ -22,7 +22,7 @@ pub(super) fn write(node: &str, title: &str) -> cmd::LabCommand {
 
 static INFO: LabInfo = LabInfo {
     id: "multi-leader",
-    revision: 2,
+    revision: 3,
     title: "Multi-leader replication",
     listing: ListingInfo {
         family: "Replication",

@@ -39,6 +39,7 @@ const SLOPPY: Flag = Flag {
 
 static INFO: LabInfo = LabInfo {
     id: "quorum",
+    revision: 2,
     title: "Quorums",
     listing: ListingInfo {
         family: "Replication",

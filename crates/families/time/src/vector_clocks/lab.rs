@@ -56,7 +56,7 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 /// The lab's description, settings and guide.
 static INFO: LabInfo = LabInfo {
     id: "vector-clocks",
-    revision: 3,
+    revision: 4,
     title: "Vector clocks",
     listing: ListingInfo {
         family: "Time and order",

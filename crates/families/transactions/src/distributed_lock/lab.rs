@@ -22,7 +22,7 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 
 static INFO: LabInfo = LabInfo {
     id: "distributed-lock",
-    revision: 2,
+    revision: 3,
     title: "Distributed locks",
     listing: ListingInfo {
         family: "Transactions and coordination",
