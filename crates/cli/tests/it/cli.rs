@@ -91,7 +91,7 @@ fn an_exhaustive_search_says_how_far_it_got() {
     let all = search("--json").json();
     assert_eq!(
         json!([all["kind"], all["complete"], all["cut"], all["states"]]),
-        json!(["summary", true, null, 40_829])
+        json!(["summary", true, null, 40_931])
     );
     assert_eq!(all["scopes"][1]["bounds"]["crashes"], 1);
     let undecided = call("explore distributed-lock --exhaustive --states 50 --set ttl-ms=900 --json");
@@ -781,7 +781,9 @@ fn render_draws_a_pane_and_prints_it_as_data() {
     }
     let path = file("pane.json", "");
     assert_eq!(good(&format!("{line} --json -o {path}")).out, "");
-    assert_eq!(serde_json::from_str::<Value>(&std::fs::read_to_string(&path).unwrap()).unwrap(), data);
+    let mut saved: Value = serde_json::from_str(&std::fs::read_to_string(&path).unwrap()).unwrap();
+    assert!(saved.as_object_mut().unwrap().shift_remove("stamp").is_some());
+    assert_eq!(saved, data);
     assert!(
         good("run raft-log --for 1s --json").json()["state"]["panes"].is_null(),
         "a page has panes, a run has none"

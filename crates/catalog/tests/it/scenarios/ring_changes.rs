@@ -137,10 +137,12 @@ fn every_count_owner_and_claim_equals_a_walk_around_the_ring_before_and_after_th
             let mut session = still.play().unwrap();
             still.freeze(&mut session, None);
             let drawn = Drawn::of(&session);
-            // The figure names a few keys, and counts more.
-            let named = drawn.texts.iter().filter(|text| text.ends_with(" moved") && *text != "keys moved").count();
-            let is_counted = if moved == 0 { drawn.has("no key") } else { drawn.has(&count) || named == moved };
-            prop_assert!(is_counted, "{text}\nline {line}: {:?}", drawn.texts);
+            prop_assert!(moved == 0 || drawn.description.contains(&expected), "{text}\n{}", drawn.description);
+
+            // The middle of the ring names a few keys, counts more, and stays empty if an arrow crosses it.
+            let named = drawn.texts.iter().filter(|text| text.ends_with(" moved")).count();
+            let is_counted = if drawn.has("keys moved") { drawn.has(&count) } else { named == moved || named == 0 };
+            prop_assert!(is_counted && (moved == 0 || !drawn.has("no key")), "{text}\nline {line}: {:?}", drawn.texts);
         }
         Ok(())
     });
