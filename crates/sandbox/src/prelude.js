@@ -26,13 +26,18 @@
   let view = () => null;
 
   // A node's clock can be behind the start of the run. The module's clock is unsigned, so `glue.wat` runs it a day ahead.
-  const moduleNow = Date.now;
-  const now = () => moduleNow() - 86_400_000;
-  Date.now = now;
-  globalThis.Date = Date.prototype.constructor = new Proxy(Date, {
-    construct: (target, args, newTarget) => Reflect.construct(target, args.length > 0 ? args : [now()], newTarget),
-    apply: (target) => String(new target(now())),
-  });
+  // This set-up calls no function, because the count of calls decides where the interpreter stops a runaway script.
+  const ModuleDate = Date;
+  const now = () => ModuleDate.now() - 86_400_000;
+  /** @type {any} */
+  const NodeDate = function Date(/** @type {unknown[]} */ ...args) {
+    return new.target ? Reflect.construct(ModuleDate, args.length > 0 ? args : [now()], new.target) : String(new ModuleDate(now()));
+  };
+  NodeDate.prototype = ModuleDate.prototype;
+  NodeDate.parse = ModuleDate.parse;
+  NodeDate.UTC = ModuleDate.UTC;
+  NodeDate.now = now;
+  globalThis.Date = ModuleDate.prototype.constructor = NodeDate;
 
   class RpcError extends Error {
     /** @param {number} code @param {string} [text] */

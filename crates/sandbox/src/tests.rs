@@ -95,8 +95,7 @@ fn an_error_names_its_line() {
 #[test]
 fn every_runaway_script_is_stopped_by_its_limit() {
     for (source, cause) in [
-        // The interpreter stops at a call or at the loop's jump, and a jump has the line of the last call before its target.
-        ("let n = Math.abs(0); while (true) Math.abs(n++);", "out of fuel"),
+        ("let n = 0; while (true) Math.abs(n++);", "out of fuel"),
         ("for (;;) try { for (;;) Math.abs(1); } catch {}", "out of fuel"),
         ("(function again() { Promise.resolve().then(again); })();", "out of fuel"),
         ("/(a+)+$/.test('a'.repeat(60) + '!');", "out of fuel"),
