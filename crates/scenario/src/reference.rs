@@ -162,7 +162,10 @@ fn claims(scope: &Scope) -> Vec<String> {
         claims.extend([format!("X is {role}"), format!("new {role}")]);
     }
     if scope.has_data {
-        claims.extend(["X has 7", "converged"].map(str::to_owned));
+        claims.push("X has 7".to_owned());
+    }
+    if scope.has_full_copies() {
+        claims.push("converged".to_owned());
     }
     if scope.has_numbered_keys || scope.dialect == Dialect::Ring {
         claims.push("X owns key 7".to_owned());

@@ -150,8 +150,8 @@ fn fixed_phrase(scope: &Scope, words: Words<'_>) -> Option<Result<Claim, Problem
     let has_leaders = scope.is_role("leader");
     Some(Ok(match written.as_str() {
         "safe" => Claim::Violated(None).negated(),
-        "converged" | "convergence" if scope.has_data => Claim::Agree(None),
-        "diverged" if scope.has_data => Claim::Agree(None).negated(),
+        "converged" | "convergence" if scope.has_full_copies() => Claim::Agree(None),
+        "diverged" if scope.has_full_copies() => Claim::Agree(None).negated(),
         "failover" if has_leaders && counter::declared_event(scope, words).is_none() => {
             Claim::Role { role: "leader".to_owned(), is_new: true }
         }

@@ -145,6 +145,11 @@ pub fn fate(scope: &Scope, syntax: syntax::Datum<'_>, verb: Verb, fate: &Token) 
     if !fate.is(&FATES) {
         return Err(Problem::unknown("fate", &fate.text, &FATES).at(fate.span.clone()));
     }
+    if fate.is(&["committed", "chosen"]) && !scope.has_full_copies() {
+        let problem =
+            "a key of a ring is not stored by a majority; write `write succeeds`, or name a server that has it";
+        return Err(Problem::new(problem).at(fate.span.clone()));
+    }
 
     let datum = datum(scope, syntax)?;
     let claim = if fate.is(&["everywhere"]) {

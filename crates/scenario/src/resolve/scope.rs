@@ -153,6 +153,11 @@ impl Scope {
         self.positions.as_ref().map(|positions| positions.scale).unwrap_or_default()
     }
 
+    /// Whether all nodes with data should have the same data. The servers of a ring have different keys.
+    pub fn has_full_copies(&self) -> bool {
+        self.has_data && self.dialect != Dialect::Ring
+    }
+
     pub fn is_role(&self, word: &str) -> bool {
         self.roles.iter().any(|role| is_same_role(role, word))
     }

@@ -30,7 +30,7 @@ fn example_request(op: &OpInfo, ids: &[String], infrastructure: &[&str]) -> Opti
         _ => true,
     });
     // These impair or repair a service, not its caller.
-    let is_for_service = ["fails", "slow", "works"].contains(&op.id);
+    let is_for_service = ["fails", "slow", "stall", "works"].contains(&op.id);
     let node = ids
         .iter()
         .filter(|id| op.can_be_sent_to(id) && !(is_for_service && infrastructure.contains(&id.as_str())))

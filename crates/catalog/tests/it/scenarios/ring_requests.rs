@@ -75,3 +75,13 @@ fn a_read_that_misses_a_key_of_the_set_up_is_stale() {
 fn a_request_amid_traffic_has_its_own_result() {
     compile("hash-ring: Oak, Elm, Fir\ntraffic\nwrite cpu=7\nexpect write succeeds\nread cpu\nexpect read returns 7");
 }
+
+#[test]
+fn claims_that_assume_full_copies_are_refused() {
+    let story = "hash-ring: A, B, C\nwrite x=1\n";
+    for (claim, problem) in [("converged", "there is no claim"), ("x=1 is committed", "not stored by a majority")] {
+        let found = errors(&format!("{story}expect {claim}"));
+        assert!(found[0].contains(problem), "{found:?}");
+    }
+    compile(&format!("{story}expect x=1 is not lost\ncrash C\nexpect x=1 is lost"));
+}

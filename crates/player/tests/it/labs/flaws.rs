@@ -115,7 +115,7 @@ fn exactly_the_settings_that_a_variant_disables_lose_their_controls() {
     for entry in entries().into_iter().filter(|entry| !entry.info.takes_script()) {
         let info = entry.info;
         for variant in info.variants.iter().filter(|it| matches!(it.kind, VariantKind::Bug | VariantKind::Cost)) {
-            let page = Page::open(&json!({"lab": info.id, "variant": variant.id}));
+            let page = Page::open(&json!({"format": session::FORMAT_VERSION, "lab": info.id, "variant": variant.id}));
             let controls = page.stage().scene.as_ref().map(|scene| scene.controls.clone()).unwrap_or_default();
             assert!(
                 variant.ignored.iter().all(|key| info.params.iter().any(|param| param.key == *key)),
