@@ -8,7 +8,7 @@ const TSC_OPTIONS = [
   ...["--strict", "--noImplicitAny", "false"],
   ...["--target", "es2023", "--module", "preserve"],
 ];
-const BROWSER = ["--lib", "es2023,dom", "xtask/page-globals.d.ts"];
+const BROWSER = ["--lib", "es2023,es2024.promise,dom", "xtask/page-globals.d.ts"];
 const SANDBOX = ["--lib", "es2023", "--moduleDetection", "force", "packages/netsplit/node.d.ts"];
 const NODE = ["--lib", "esnext", "--types", "node"];
 

@@ -298,7 +298,7 @@ fn suggestions(scope: &Scope, words: Words<'_>) -> Vec<String> {
     if scope.is_role("leader") {
         known.extend(["leader".to_owned(), "new leader".to_owned(), format!("{name} is leader")]);
     }
-    if scope.has_data {
+    if scope.has_full_copies() {
         known.push("converged".to_owned());
     }
     known.extend(["request succeeds", "request fails", "safe", "violated"].map(str::to_owned));

@@ -83,5 +83,12 @@ fn claims_that_assume_full_copies_are_refused() {
         let found = errors(&format!("{story}expect {claim}"));
         assert!(found[0].contains(problem), "{found:?}");
     }
-    compile(&format!("{story}expect x=1 is not lost\ncrash C\nexpect x=1 is lost"));
+}
+
+#[test]
+fn the_claim_that_a_value_is_lost_follows_the_eviction() {
+    for fault in ["crash C", "isolate C"] {
+        compile(&format!("hash-ring: A, B, C\nwrite x=1\nexpect x=1 is not lost\n{fault}\nexpect x=1 is lost"));
+        compile(&format!("hash-ring: A, B, C\nset replicas = 2\nwrite x=1\n{fault}\nexpect x=1 is not lost"));
+    }
 }

@@ -46,7 +46,7 @@ impl Judge<'_> {
             Claim::Agree(Some(nodes)) => joined(ids(nodes).into_iter().map(|node| self.copy(node)), ", "),
             Claim::Agree(None) | Claim::Everywhere(_) => self.copies(),
             Claim::Committed(datum) | Claim::Uncommitted(datum) => self.commitment(datum),
-            Claim::Lost(datum) if self.holders(datum).is_empty() => {
+            Claim::Lost(datum) if !self.is_held_by_member(datum) => {
                 self.why_not_lost(datum).unwrap_or_else(|| self.copies())
             }
             Claim::Lost(_) => self.copies(),

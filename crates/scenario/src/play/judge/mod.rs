@@ -19,6 +19,7 @@ use super::fact::Fact;
 use super::history::Attempt;
 use super::playhead::Playhead;
 use crate::problem::Problem;
+use crate::story::Dialect;
 use crate::story::bound::Bound;
 use crate::story::cast::MemberId;
 use crate::story::claim::{Claim, NodeClaim, NodeTest, Quantifier, RequestClaim, RequestTest, Selection, Tense, Word};
@@ -130,7 +131,7 @@ impl<'a> Judge<'a> {
             Claim::Uncommitted(datum) => {
                 !has_held(Fact::OnMajority(datum.clone())) && !self.writes_of(datum).any(Attempt::is_served)
             }
-            Claim::Lost(datum) => self.holders(datum).is_empty() && self.why_not_lost(datum).is_none(),
+            Claim::Lost(datum) => !self.is_held_by_member(datum) && self.why_not_lost(datum).is_none(),
             Claim::Event(event, count) => count.admits(self.occurrences(*event, None)),
             Claim::Metric { id, factor, bound } => constraint(*bound, *factor)
                 .is_some_and(|constraint| Predicate::Metric { metric: *id, constraint }.holds(&present)),
@@ -204,6 +205,20 @@ impl<'a> Judge<'a> {
         self.playhead.cast.present().filter(has).collect()
     }
 
+    fn is_held_by_member(&self, datum: &Datum) -> bool {
+        self.holders(datum).into_iter().any(|node| !self.is_evicted(node))
+    }
+
+    /// Whether a server is off a hash ring, so that no read reaches its values.
+    fn is_evicted(&self, node: MemberId) -> bool {
+        let playhead = self.playhead;
+        Dialect::of(playhead.info()) == Dialect::Ring
+            && playhead.ring(None).is_ok_and(|ring| {
+                let server = ring.servers.iter().find(|server| server.name == playhead.cast[node].id);
+                server.is_none_or(|server| server.weight.is_none() && server.next_weight.is_none())
+            })
+    }
+
     fn writes_of(&self, datum: &'a Datum) -> impl DoubleEndedIterator<Item = &'a Attempt> + use<'a> {
         self.playhead.history.writes(&datum.key).filter(|write| write.datum.value == datum.value)
     }
@@ -224,7 +239,7 @@ impl<'a> Judge<'a> {
         }
 
         // A leader's data wins over that of a node that comes back.
-        let is_down = |node: MemberId| playhead.present().is(node, "down");
+        let is_down = |node: MemberId| playhead.present().is(node, "down") && !self.is_evicted(node);
         let keeper = playhead.history.data_at_crash.iter().find(|&(&node, data)| is_down(node) && datum.is_in(data));
         let (&node, _) = keeper?;
         cast.leader().is_none().then(|| format!("{} had it when it crashed", cast[node].name))
