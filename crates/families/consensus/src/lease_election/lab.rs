@@ -115,7 +115,6 @@ static INFO: LabInfo = LabInfo {
         }),
         ..Capabilities::DEFAULT
     },
-    ..LabInfo::BASE
 };
 
 pub(super) struct ElectionLab;

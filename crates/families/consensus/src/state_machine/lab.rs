@@ -102,7 +102,6 @@ static INFO: LabInfo = LabInfo {
         lenses: lab::lenses![LensKind::Pane(&panes::MACHINES), LensKind::Pane(&panes::COMMANDS)],
         ..Capabilities::DEFAULT
     },
-    ..LabInfo::BASE
 };
 
 const CHAOS_US: u64 = 4_000_000;

@@ -166,7 +166,6 @@ static INFO: LabInfo = LabInfo {
     },
     scenario: super::scenario::SCENARIO,
     capabilities: Capabilities { lenses: lab::lenses![LensKind::Pane(&REPLICAS)], ..Capabilities::DEFAULT },
-    ..LabInfo::BASE
 };
 
 /// The time for which a sweep injects faults.

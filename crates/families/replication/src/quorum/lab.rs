@@ -170,7 +170,6 @@ static INFO: LabInfo = LabInfo {
         sites: Some(&SITES),
         ..Capabilities::DEFAULT
     },
-    ..LabInfo::BASE
 };
 
 static SITES: SiteInfo = SiteInfo {
