@@ -1,4 +1,4 @@
-//! What is made for readers has no comments and no speaker notes, and the author's own copies keep them.
+//! Outputs for readers have no comments and no speaker notes, and the author's own copies keep them.
 //! `e2e/marked-sources.mjs` has the sources for the npm package and the page.
 
 use std::fs;
@@ -20,7 +20,7 @@ const SYSTEM: &str = "# Acme\n[client.Users] # Acme\nrate = 50 # Acme\ncalls = [
                       objective = { success = '99%' }\n[service.App]\n# Acme";
 const SCRIPT: &str = "// Acme\nnode.on('echo', ({ echo }) => ({ echo }));\n";
 
-/// What an output has of its source.
+/// The parts of its source that an output has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Content {
     /// A picture or a trace.

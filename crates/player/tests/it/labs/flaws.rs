@@ -82,7 +82,7 @@ fn other_values(param: &ParamInfo, present: Setting) -> Vec<Setting> {
     values
 }
 
-/// What happens in a run, or `None` if its commands do not fit its settings.
+/// A run's digest and metrics, or `None` if its commands do not fit its settings.
 fn outcome(run: &Run) -> Option<(String, Vec<u64>)> {
     let mut session = Run::from_json(catalog::catalog(), &run.to_json()).and_then(|run| run.open()).ok()?;
     session.advance(run.commands.last().map_or(0, |last| last.at_us) + PLAY_US, STEPS_MAX);
