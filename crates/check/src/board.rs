@@ -188,17 +188,9 @@ impl Board {
 
     /// Like [`Board::violate`], with a [`Reason`] that cites nodes and steps.
     pub fn violate_with(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> Reason) {
-        debug_assert_eq!(property.kind, Kind::Always, "{}", property.id);
-
-        // A violation replaces the evidence of a concession.
-        let entry = entry_mut(&mut self.entries, property);
-        if matches!(entry.progress, Progress::Suspended(_)) {
-            entry.progress = Progress::Met;
-            entry.evidence = None;
+        if self.begin_violation(property) {
+            self.store_evidence(property, at, reason(&self.names.placeholders()));
         }
-
-        self.record_evidence(property, at, reason);
-        self.violated = true;
     }
 
     /// Records that a safety property failed outside the protocol's fault model, as explained by `why`.
@@ -217,21 +209,16 @@ impl Board {
         why: &'static str,
         reason: impl FnOnce(&Names) -> Reason,
     ) {
-        debug_assert_eq!(property.kind, Kind::Always, "{}", property.id);
-
-        if entry_mut(&mut self.entries, property).evidence.is_none() {
-            self.record_evidence(property, at, |names| {
-                let Reason { text, citations } = reason(names);
-                Reason { text: format!("{text}; {why}, so nothing is promised"), citations }
-            });
-            entry_mut(&mut self.entries, property).progress = Progress::Suspended(why);
+        if self.lacks_evidence(property, Kind::Always) {
+            self.store_concession(property, at, why, reason(&self.names.placeholders()));
         }
     }
 
     /// Marks a coverage property as seen. Only the first occurrence is kept, and later ones do not call `reason`.
     pub fn see(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> String) {
-        debug_assert_eq!(property.kind, Kind::Sometimes, "{}", property.id);
-        self.record_evidence(property, at, |names| Reason::new(reason(names)));
+        if self.lacks_evidence(property, Kind::Sometimes) {
+            self.store_evidence(property, at, Reason::new(reason(&self.names.placeholders())));
+        }
     }
 
     /// Starts a deadline of `bound_us` for a liveness property, unless one is already running.
@@ -278,8 +265,9 @@ impl Board {
 
     /// Like [`Board::miss`], with a [`Reason`] that cites nodes and steps.
     pub fn miss_with(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> Reason) {
-        debug_assert_eq!(property.kind, Kind::Eventually, "{}", property.id);
-        self.record_evidence(property, at, reason);
+        if self.lacks_evidence(property, Kind::Eventually) {
+            self.store_evidence(property, at, reason(&self.names.placeholders()));
+        }
         self.violated = true;
     }
 
@@ -317,6 +305,11 @@ impl Board {
     /// liveness properties that are waiting, excused or violated.
     #[must_use]
     pub fn verdicts(&self, now_us: u64, basis: impl Fn(&Property) -> String) -> Vec<Verdict> {
+        self.verdicts_with(now_us, &basis)
+    }
+
+    /// The body of [`Board::verdicts`], which all oracles share.
+    fn verdicts_with(&self, now_us: u64, basis: &dyn Fn(&Property) -> String) -> Vec<Verdict> {
         let now = self.moment(now_us);
         let verdict = |entry: &Entry| {
             let property = entry.property;
@@ -358,12 +351,34 @@ impl Board {
         verdict.unwrap_or_else(|| panic!("{} was not declared", property.id)).status
     }
 
-    /// Stores the evidence for a property, unless it already has some.
-    fn record_evidence(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> Reason) {
+    /// Marks a safety property as violated, and returns whether it needs evidence.
+    fn begin_violation(&mut self, property: &Property) -> bool {
+        // A violation replaces the evidence of a concession.
         let entry = entry_mut(&mut self.entries, property);
-        if entry.evidence.is_none() {
-            entry.evidence = Some(Rc::new(CitedEvidence::new(at, reason(&self.names.placeholders()))));
+        if matches!(entry.progress, Progress::Suspended(_)) {
+            entry.progress = Progress::Met;
+            entry.evidence = None;
         }
+
+        self.violated = true;
+        self.lacks_evidence(property, Kind::Always)
+    }
+
+    fn lacks_evidence(&mut self, property: &Property, kind: Kind) -> bool {
+        debug_assert_eq!(property.kind, kind, "{}", property.id);
+        entry_mut(&mut self.entries, property).evidence.is_none()
+    }
+
+    #[cold]
+    fn store_evidence(&mut self, property: &Property, at: At, reason: Reason) {
+        entry_mut(&mut self.entries, property).evidence = Some(Rc::new(CitedEvidence::new(at, reason)));
+    }
+
+    #[cold]
+    fn store_concession(&mut self, property: &Property, at: At, why: &'static str, reason: Reason) {
+        let text = format!("{}; {why}, so nothing is promised", reason.text);
+        self.store_evidence(property, at, Reason { text, ..reason });
+        entry_mut(&mut self.entries, property).progress = Progress::Suspended(why);
     }
 
     fn liveness_entry(&mut self, property: &Property) -> &mut Entry {

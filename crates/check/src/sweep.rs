@@ -1,6 +1,7 @@
 //! Runs one seed of a sweep until the first violation or the time horizon.
 
 use sim::random::{self, Domain};
+use sim::simulation::Simulation;
 use sim::{ClusterConfig, Command, Driver, MessageId, Protocol, Stamped, World};
 
 use crate::verdict::{Oracle, Status, Verdict};
@@ -83,35 +84,78 @@ pub fn run_seed_while<P: Protocol, O: Oracle<P>>(
     horizon_us: u64,
     mut goes_on: impl FnMut(&World<P>) -> bool,
 ) -> SeedResult {
-    let mut driver = Driver::new(seed, config, cluster, oracle);
+    run_plan(Driver::new(seed, config, cluster, oracle), commands, horizon_us, |driver| goes_on(&driver.world))
+}
+
+/// A run with an [`Oracle`], of any protocol.
+pub trait Checked: Simulation {
+    /// See [`Oracle::violated`].
+    fn violated(&self) -> bool;
+
+    /// See [`Oracle::finish`].
+    fn finish(&mut self);
+
+    /// Returns the verdicts at the run's time.
+    fn verdicts(&self) -> Vec<Verdict>;
+
+    /// See [`World::digest`].
+    fn digest(&self) -> u64;
+}
+
+impl<P: Protocol, O: Oracle<P>> Checked for Driver<P, O> {
+    fn violated(&self) -> bool {
+        self.observer.violated()
+    }
+
+    fn finish(&mut self) {
+        self.observer.finish(&self.world);
+    }
+
+    fn verdicts(&self) -> Vec<Verdict> {
+        self.observer.verdicts(self.world.time_us())
+    }
+
+    fn digest(&self) -> u64 {
+        self.world.digest()
+    }
+}
+
+/// Like [`run_seed_while`], for any kind of run that has just booted.
+pub fn run_plan<R: Checked>(
+    mut run: R,
+    commands: &mut [Stamped<R::Op>],
+    horizon_us: u64,
+    mut goes_on: impl FnMut(&R) -> bool,
+) -> SeedResult {
+    let seed = run.net().seed();
     let mut picks = Picks::default();
 
     let is_cut_short = loop {
-        if !goes_on(&driver.world) {
+        if !goes_on(&run) {
             break true;
         }
 
         // Resolve a placeholder just before its command applies, when the messages in flight are known.
-        let next = driver.applied();
+        let next = run.applied();
         if let Some(Stamped { command: Command::Message { id, .. }, .. }) = commands.get(next)
             && id.is_any()
-            && driver.command_is_next(commands, horizon_us)
+            && run.command_is_next(commands, horizon_us)
             && let Command::Message { id, .. } = &mut commands[next].command
         {
-            *id = picks.resolve(seed, *id, || driver.world.flights().iter().map(|flight| flight.id).collect());
+            *id = picks.resolve(seed, *id, || run.net().flight_slots().iter().map(|(_, flight)| flight.id).collect());
         }
-        if driver.observer.violated() || !driver.step(commands, horizon_us) {
+        if run.violated() || !run.step(commands, horizon_us) {
             break false;
         }
     };
 
-    if !driver.observer.violated() && !is_cut_short {
-        driver.run_until(commands, horizon_us);
-        driver.observer.finish(&driver.world);
+    if !run.violated() && !is_cut_short {
+        run.run_until(commands, horizon_us);
+        run.finish();
     }
 
     // The remaining commands never applied, so their placeholders refer to no message.
-    for stamped in &mut commands[driver.applied()..] {
+    for stamped in &mut commands[run.applied()..] {
         if let Command::Message { id, .. } = &mut stamped.command
             && id.is_any()
         {
@@ -119,19 +163,19 @@ pub fn run_seed_while<P: Protocol, O: Oracle<P>>(
         }
     }
 
-    let verdicts = driver.observer.verdicts(driver.world.time_us());
+    let verdicts = run.verdicts();
     let seen = verdicts
         .iter()
         .filter(|verdict| verdict.property.kind == crate::Kind::Sometimes && verdict.status == Status::Met)
         .map(|verdict| verdict.property.id)
         .collect();
     let finding = verdicts.into_iter().find(|verdict| verdict.status == Status::Violated).map(|verdict| Finding {
-        time_us: driver.world.time_us(),
-        step: driver.world.step_count(),
-        digest: driver.world.digest(),
+        time_us: run.net().time_us(),
+        step: run.net().step_count(),
+        digest: run.digest(),
         verdict,
     });
-    SeedResult { steps: driver.world.step_count(), finding, seen }
+    SeedResult { steps: run.net().step_count(), finding, seen }
 }
 
 #[cfg(test)]

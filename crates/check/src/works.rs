@@ -6,7 +6,7 @@
 //! needs nothing more. A check on a node's own timeouts uses `timers_wait` and `resumes_timers`. Use
 //! `link_held_by_command` for text that blames a fault.
 
-use sim::{Command, DiskMode, Event, Manual, NodeId, Protocol, Record, Set, World};
+use sim::{Command, DiskMode, Event, Manual, Net, NodeId, Protocol, Record, Set, World};
 
 /// The reason why a check that assumes a bounded delay is suspended during [manual delivery](sim::manual).
 pub const BY_HAND: &str = "messages are delivered by hand, so their delay has no bound";
@@ -44,8 +44,8 @@ impl Bounds {
     /// Returns [`GENEROUS`](Self::GENEROUS), widened to the latency and the disk sync time that the cluster is
     /// configured with. A deadline that uses these bounds has to grow with them.
     #[must_use]
-    pub fn configured<P: Protocol>(world: &World<P>) -> Self {
-        let cluster = world.cluster();
+    pub fn configured(net: &Net) -> Self {
+        let cluster = net.cluster();
         Self {
             way_us: Self::GENEROUS.way_us.max(cluster.link.latency_us.1),
             sync_us: Self::GENEROUS.sync_us.max(cluster.disk_sync_us.1),
@@ -55,35 +55,35 @@ impl Bounds {
 
     /// Returns whether a node is running, with its clock and disk within bounds.
     #[doc(alias = "node_healthy")]
-    pub fn runs<P: Protocol>(&self, world: &World<P>, node: NodeId) -> bool {
-        self.node_fault(world, node).is_none()
+    pub fn runs(&self, net: &Net, node: NodeId) -> bool {
+        self.node_fault(net, node).is_none()
     }
 
     /// Returns whether a directed link delivers every message within bounds.
     #[doc(alias = "link_healthy")]
-    pub fn passes<P: Protocol>(&self, world: &World<P>, from: NodeId, to: NodeId) -> bool {
-        self.link_fault(world, from, to).is_none()
+    pub fn passes(&self, net: &Net, from: NodeId, to: NodeId) -> bool {
+        self.link_fault(net, from, to).is_none()
     }
 
     /// Returns whether all of `nodes` and the links between them are healthy.
-    pub fn all_work<P: Protocol>(&self, world: &World<P>, nodes: &[NodeId]) -> bool {
-        self.fault(world, nodes).is_none()
+    pub fn all_work(&self, net: &Net, nodes: &[NodeId]) -> bool {
+        self.fault(net, nodes).is_none()
     }
 
     /// Returns why a node is unhealthy, if it is. The text is shown as the reason why a check is suspended.
-    pub fn node_fault<P: Protocol>(&self, world: &World<P>, node: NodeId) -> Option<&'static str> {
-        let (mode, sync_us) = world.disk_mode(node);
-        if !world.is_up(node) {
+    pub fn node_fault(&self, net: &Net, node: NodeId) -> Option<&'static str> {
+        let (mode, sync_us) = net.disk_mode(node);
+        if !net.is_up(node) {
             Some("a node that it depends on is down")
-        } else if world.is_paused(node) {
+        } else if net.is_paused(node) {
             Some("a node that it depends on is paused")
-        } else if world.is_manual() {
+        } else if net.is_manual() {
             Some(BY_HAND)
-        } else if world.clock(node).drift_ppm().unsigned_abs() > self.drift_ppm {
+        } else if net.clock(node).drift_ppm().unsigned_abs() > self.drift_ppm {
             Some("a clock that it depends on drifts too much")
         } else if mode == DiskMode::Full {
             Some("a disk that it depends on is full")
-        } else if mode == DiskMode::Slow || sync_us.unwrap_or(world.cluster().disk_sync_us).1 > self.sync_us {
+        } else if mode == DiskMode::Slow || sync_us.unwrap_or(net.cluster().disk_sync_us).1 > self.sync_us {
             Some("a disk that it depends on is too slow")
         } else {
             None
@@ -91,17 +91,17 @@ impl Bounds {
     }
 
     /// Returns why a directed link is unhealthy, if it is. The text is shown as the reason why a check is suspended.
-    pub fn link_fault<P: Protocol>(&self, world: &World<P>, from: NodeId, to: NodeId) -> Option<&'static str> {
-        let profile = world.link_profile(from, to);
-        if !world.link_up(from, to) {
+    pub fn link_fault(&self, net: &Net, from: NodeId, to: NodeId) -> Option<&'static str> {
+        let profile = net.link_profile(from, to);
+        if !net.link_up(from, to) {
             Some("a link that it depends on is cut")
-        } else if world.is_manual() {
+        } else if net.is_manual() {
             Some(BY_HAND)
-        } else if world.link_held(from, to) {
+        } else if net.link_held(from, to) {
             Some("a link that it depends on is held")
         } else if profile.loss_ppm > 0 {
             Some("a link that it depends on loses messages")
-        } else if profile.bandwidth_bps > 0 || world.longest_way_us(from, to) > self.way_us {
+        } else if profile.bandwidth_bps > 0 || net.longest_way_us(from, to) > self.way_us {
             Some("a link that it depends on is too slow")
         } else {
             None
@@ -109,20 +109,20 @@ impl Bounds {
     }
 
     /// Returns the first fault among these nodes, or else among the links between them.
-    pub fn fault<P: Protocol>(&self, world: &World<P>, nodes: &[NodeId]) -> Option<&'static str> {
-        if let Some(fault) = nodes.iter().find_map(|&node| self.node_fault(world, node)) {
+    pub fn fault(&self, net: &Net, nodes: &[NodeId]) -> Option<&'static str> {
+        if let Some(fault) = nodes.iter().find_map(|&node| self.node_fault(net, node)) {
             return Some(fault);
         }
         nodes
             .iter()
-            .find_map(|&from| nodes.iter().filter(|&&to| to != from).find_map(|&to| self.link_fault(world, from, to)))
+            .find_map(|&from| nodes.iter().filter(|&&to| to != from).find_map(|&to| self.link_fault(net, from, to)))
     }
 }
 
 /// Returns whether any message from `from` to `to` is held. It scans all messages in flight, so call it only after
 /// commands.
-pub fn holds_message<P: Protocol>(world: &World<P>, from: NodeId, to: NodeId) -> bool {
-    world.flights().iter().any(|flight| flight.id.from == from && flight.id.to == to && flight.held())
+pub fn holds_message(net: &Net, from: NodeId, to: NodeId) -> bool {
+    net.flight_slots().iter().any(|(_, flight)| flight.id.from == from && flight.id.to == to && flight.held())
 }
 
 /// Tracks the disks that have not drained their queues since a mode change. Writes queued on a slow disk stay slow
@@ -133,12 +133,24 @@ pub struct Backlogs(Set<NodeId>);
 impl Backlogs {
     /// Observes a step and returns whether a disk caught up in it.
     pub fn observe<P: Protocol>(&mut self, record: &Record<P>, world: &World<P>) -> bool {
-        if let Event::Command(Command::Disk { node, .. }) = record.event {
-            self.0.insert(node);
+        match record.event {
+            Event::Command(Command::Disk { node, .. }) => self.update(Some(node), world),
+            _ => !self.is_empty() && self.update(None, world),
         }
+    }
+
+    /// Like [`Backlogs::observe`], given the node whose disk mode the step has set.
+    pub fn update(&mut self, changed: Option<NodeId>, net: &Net) -> bool {
+        self.0.extend(changed);
         let count_before = self.0.len();
-        self.0.retain(|&node| world.node(node).is_some() && world.unsynced_writes(node) > 0);
+        self.0.retain(|&node| net.is_up(node) && net.unsynced_writes(node) > 0);
         self.0.len() < count_before
+    }
+
+    /// Returns whether no disk is catching up.
+    #[must_use]
+    pub const fn is_empty(&self) -> bool {
+        self.0.is_empty()
     }
 
     /// Returns whether a node's disk is still catching up.

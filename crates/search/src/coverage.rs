@@ -62,7 +62,7 @@ pub(crate) struct Coverage {
 
 impl Coverage {
     /// Records the step that just ran and returns its event, if it had one.
-    pub fn observe(&mut self, core: &dyn Core, names: &Names, space: &Space, moves: usize) -> Option<(NodeId, Event)> {
+    pub fn observe(&mut self, core: &Core, names: &Names, space: &Space, moves: usize) -> Option<(NodeId, Event)> {
         let (net, spans, servers) = (core.net(), core.spans(), space.model.servers);
         let (step, node, note) = spans.noted.filter(|(step, ..)| *step == net.step_count())?;
         let event = match spans.roles().find(|&(other, leads, _)| leads && other == node).map(|(n, _, t)| (n, t)) {
@@ -96,7 +96,7 @@ impl Coverage {
 
 /// Compares the lists in a node's state, such as its log, with those of the other servers. Returns
 /// its largest lead on a logarithmic scale, and whether another server has an entry that it lacks.
-fn compare_logs(core: &dyn Core, names: &Names, node: NodeId, space: &Space) -> (Option<u32>, bool) {
+fn compare_logs(core: &Core, names: &Names, node: NodeId, space: &Space) -> (Option<u32>, bool) {
     let states: Vec<Value> = (0..space.model.servers).map(|server| core.detail(NodeId(server), names)).collect();
     let (mut ahead, mut diverged) = (0, false);
     for (key, own) in states.get(node.index()).and_then(Value::as_object).into_iter().flatten() {

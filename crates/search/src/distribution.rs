@@ -60,7 +60,7 @@ pub fn metric_index(run: &Run, name: &str) -> Result<usize, InputError> {
     known.iter().position(|metric| *metric == name).ok_or_else(unknown)
 }
 
-fn read(core: &dyn Core, names: &Names, index: usize) -> u64 {
+fn read(core: &Core, names: &Names, index: usize) -> u64 {
     let mut values = core.metrics();
     if index >= values.len()
         && let Some(system) = core.answer(&system::Query, names).and_then(|answer| answer.downcast::<System>().ok())
@@ -77,13 +77,13 @@ pub fn sample(run: &Run, probe: Probe) -> Result<Sample, InputError> {
     match probe.until {
         None => core.seek(probe.time_us),
         Some((metric, wanted)) => {
-            while in_time && read(&*core, &names, metric) < wanted {
+            while in_time && read(&core, &names, metric) < wanted {
                 in_time = core.step_until(probe.time_us);
             }
         }
     }
     let violated = core.verdicts().iter().any(|verdict| verdict.status == Status::Violated);
-    Ok(Sample { value: in_time.then(|| read(&*core, &names, probe.metric)), violated })
+    Ok(Sample { value: in_time.then(|| read(&core, &names, probe.metric)), violated })
 }
 
 /// A histogram of the samples from many seeds.

@@ -21,7 +21,7 @@ const PROBES: usize = 12;
 
 struct Player<'a> {
     space: &'a Space,
-    core: Box<dyn Core>,
+    core: Core,
     names: Names,
     /// Scheduled commands, mostly repairs, ordered by time.
     pending: Vec<Stamped<Value>>,
@@ -75,7 +75,7 @@ pub(crate) fn play(plan: &Plan, space: &Space) -> Result<(RunOutcome, Vec<Visit>
         player.repair()?;
         player.run_until(horizon_us, None)?;
     }
-    Ok((result(&run, &*player.core, &names), player.coverage.visits))
+    Ok((result(&run, &player.core, &names), player.coverage.visits))
 }
 
 impl Player<'_> {
@@ -84,7 +84,7 @@ impl Player<'_> {
     }
 
     fn observe(&mut self) -> Option<(NodeId, Event)> {
-        self.coverage.observe(&*self.core, &self.names, self.space, self.moves)
+        self.coverage.observe(&self.core, &self.names, self.space, self.moves)
     }
 
     /// Runs until `end_us`, the trigger or a violation, whichever comes first. Returns whether the
@@ -111,7 +111,7 @@ impl Player<'_> {
 
     fn apply(&mut self, mut command: Command<Value>) -> Result<(), InputError> {
         if let Command::Message { id, .. } = &mut command {
-            *id = pick(&mut self.picks, &*self.core, *id);
+            *id = pick(&mut self.picks, &self.core, *id);
             if *id == MessageId::NONE {
                 return Ok(());
             }

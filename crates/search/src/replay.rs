@@ -45,7 +45,7 @@ pub(crate) fn replay(run: &Run, horizon_us: u64) -> Result<RunOutcome, InputErro
     let mut picks = Picks::default();
     loop {
         if let Some(&mut any) = core.next_pick(horizon_us) {
-            let picked = pick(&mut picks, &*core, any);
+            let picked = pick(&mut picks, &core, any);
             *core.next_pick(horizon_us).expect("it is still next") = picked;
         }
         if core.violated() {
@@ -56,16 +56,16 @@ pub(crate) fn replay(run: &Run, horizon_us: u64) -> Result<RunOutcome, InputErro
             break;
         }
     }
-    Ok(result(run, &*core, &names))
+    Ok(result(run, &core, &names))
 }
 
 /// Resolves an "any message" id to a message in flight, or to [`MessageId::NONE`].
-pub(crate) fn pick(picks: &mut Picks, core: &dyn Core, any: MessageId) -> MessageId {
+pub(crate) fn pick(picks: &mut Picks, core: &Core, any: MessageId) -> MessageId {
     picks.resolve(core.net().seed(), any, || core.in_flight(None).iter().map(|in_flight| in_flight.flight.id).collect())
 }
 
 /// Builds the result of a run from the current state of `core`.
-pub(crate) fn result(run: &Run, core: &dyn Core, names: &Names) -> RunOutcome {
+pub(crate) fn result(run: &Run, core: &Core, names: &Names) -> RunOutcome {
     let (step, time_us, here) = (core.net().step_count(), core.net().time_us(), core.position());
     let hit = core.verdicts().into_iter().find(|verdict| verdict.status == Status::Violated).map(|verdict| {
         let (mut commands, _) = core.course(here.branch, &names.with_added(ADDED_MAX));

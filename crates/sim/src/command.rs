@@ -199,6 +199,12 @@ impl<Op> Stamped<Op> {
     pub const fn at(at_us: u64, command: Command<Op>) -> Self {
         Self { at_us, after: 0, command }
     }
+
+    /// Copies the command with its time, and converts the operation of a request with `map`.
+    #[must_use]
+    pub fn map_op<Other>(&self, map: &dyn Fn(&Op) -> Other) -> Stamped<Other> {
+        Stamped { at_us: self.at_us, after: self.after, command: self.command.map_op(map) }
+    }
 }
 
 impl<Op> Command<Op> {
@@ -290,17 +296,25 @@ impl<Op> Command<Op> {
         }
     }
 
-    /// Converts the operation of a request with `map`, and leaves other commands unchanged.
-    pub fn try_map_op<Other, E>(self, map: impl FnOnce(Op) -> Result<Other, E>) -> Result<Command<Other>, E> {
-        Ok(match self {
-            Self::Request { node, op } => Command::Request { node, op: map(op)? },
+    /// Copies the command without the operation of a request, for code that is the same for all protocols.
+    #[must_use]
+    pub fn without_op(&self) -> Command<()> {
+        self.map_op(&|_| ())
+    }
+
+    /// Copies the command, and converts the operation of a request with `map`.
+    #[must_use]
+    #[inline(never)]
+    pub fn map_op<Other>(&self, map: &dyn Fn(&Op) -> Other) -> Command<Other> {
+        match *self {
+            Self::Request { node, ref op } => Command::Request { node, op: map(op) },
             Self::Crash(node) => Command::Crash(node),
             Self::Restart(node) => Command::Restart(node),
             Self::Pause(node) => Command::Pause(node),
             Self::Resume(node) => Command::Resume(node),
             Self::Cut { from, to, both } => Command::Cut { from, to, both },
             Self::Heal { from, to, both } => Command::Heal { from, to, both },
-            Self::Partition(groups) => Command::Partition(groups),
+            Self::Partition(ref groups) => Command::Partition(copy_groups(groups)),
             Self::HealAll => Command::HealAll,
             Self::Link { from, to, both, change } => Command::Link { from, to, both, change },
             Self::Hold { from, to, both } => Command::Hold { from, to, both },
@@ -313,8 +327,22 @@ impl<Op> Command<Op> {
             Self::Set { key, value } => Command::Set { key, value },
             Self::Manual(manual) => Command::Manual(manual),
             Self::Move { node, x, y } => Command::Move { node, x, y },
-        })
+        }
     }
+
+    /// Converts the operation of a request with `map`, and leaves other commands unchanged.
+    pub fn try_map_op<Other, E>(self, map: impl FnOnce(Op) -> Result<Other, E>) -> Result<Command<Other>, E> {
+        match self {
+            Self::Request { node, op } => Ok(Command::Request { node, op: map(op)? }),
+            other => Ok(other.map_op(&|_| unreachable!("only a request has an operation"))),
+        }
+    }
+}
+
+/// This function is neither generic nor inlined, so all labs share one copy.
+#[inline(never)]
+fn copy_groups(groups: &[Vec<NodeId>]) -> Vec<Vec<NodeId>> {
+    groups.to_vec()
 }
 
 /// Removes from `group` the nodes that `keep` rejects. This function is neither generic nor inlined, so all labs share

@@ -7,13 +7,8 @@
 //! A slow or full disk reports no error: writes take longer or never complete, which blocks any effects that wait for
 //! them. Read errors and corruption of data at rest are not modeled.
 
-use std::collections::VecDeque;
-use std::hash::{Hash, Hasher};
-
 use crate::map::Map;
-use crate::network::NodeId;
 use crate::protocol::{Named, Protocol};
-use crate::random::{self, Domain};
 
 /// The factor by which [`DiskMode::Slow`] multiplies the sync time.
 pub const SLOW_FACTOR: u64 = 20;
@@ -149,6 +144,13 @@ impl<P: Protocol> Disk<P> {
         }
     }
 
+    /// Leaves a torn record at the end of the log, if the write that a crash has interrupted is an append.
+    pub(crate) fn tear(&mut self, interrupted: Option<&Write<P>>) {
+        if matches!(interrupted, Some(Write::Append(_))) && self.unreadable.is_none() {
+            self.unreadable = Some(Vec::new());
+        }
+    }
+
     fn truncate(&mut self, from: u64) {
         let end = self.end();
         match &mut self.unreadable {
@@ -200,187 +202,3 @@ pub enum DiskMode {
 /// A disk's mode, and its sync time range in µs if a command has overridden it.
 #[doc(alias = "DiskSettings")]
 pub type DiskManners = (DiskMode, Option<(u64, u64)>);
-
-/// The arguments of [`DiskDrive::issue`] that describe the write.
-pub(crate) struct NewWrite<P: Protocol> {
-    pub(crate) write: Write<P>,
-    /// The extra time for the write's size, in µs.
-    pub(crate) transfer_us: u64,
-    /// The sequence number to give the queue entry for the write's sync.
-    pub(crate) sequence: u64,
-    /// The step that issues the write.
-    pub(crate) cause: u64,
-}
-
-/// A write that is not synced yet.
-#[derive(Clone, Debug)]
-struct Pending<P: Protocol> {
-    write: Write<P>,
-    /// The time that the write takes once it has started, in µs.
-    duration_us: u64,
-    /// The time at which the write becomes durable in µs, or `u64::MAX` while the disk is full.
-    due_us: u64,
-    /// The sequence number of the queue entry for its sync.
-    sequence: u64,
-    /// The step that issued the write.
-    cause: u64,
-}
-
-/// The simulator's side of a [`Disk`]: the durable contents and the pending writes.
-#[derive(Clone, Debug)]
-pub(crate) struct DiskDrive<P: Protocol> {
-    pub(crate) durable: Disk<P>,
-    pub(crate) mode: DiskMode,
-    /// The sync time range in µs, if a command has overridden the cluster's default.
-    pub(crate) sync_us: Option<(u64, u64)>,
-    /// Writes that were issued and are not synced yet, oldest first.
-    pending: VecDeque<Pending<P>>,
-    /// The number of writes issued so far. Writes are numbered from 1.
-    issued: u64,
-    /// The number of writes that were synced, or lost in a crash.
-    synced: u64,
-}
-
-impl<P: Protocol> Default for DiskDrive<P> {
-    fn default() -> Self {
-        Self {
-            durable: Disk::default(),
-            mode: DiskMode::Normal,
-            sync_us: None,
-            pending: VecDeque::new(),
-            issued: 0,
-            synced: 0,
-        }
-    }
-}
-
-impl<P: Protocol> Hash for DiskDrive<P> {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        let Self { durable, mode, sync_us, pending, issued, synced } = self;
-        (durable, mode, sync_us, issued, synced).hash(state);
-        for Pending { write, duration_us, due_us, sequence: _, cause } in pending {
-            (write, duration_us, due_us, cause).hash(state);
-        }
-    }
-}
-
-/// The sync that a drive completes next.
-pub(crate) struct ScheduledSync {
-    pub(crate) due_us: u64,
-    /// The sequence number of its queue entry.
-    pub(crate) sequence: u64,
-}
-
-impl<P: Protocol> DiskDrive<P> {
-    /// Returns the number of the newest write, or `None` if all are synced. A durable effect waits for this write.
-    pub(crate) const fn last_unsynced(&self) -> Option<u64> {
-        if self.issued == self.synced { None } else { Some(self.issued) }
-    }
-
-    /// Returns the number of the last write that is no longer pending.
-    pub(crate) const fn last_synced(&self) -> u64 {
-        self.synced
-    }
-
-    /// Returns the number of unsynced writes.
-    pub(crate) fn pending(&self) -> usize {
-        self.pending.len()
-    }
-
-    /// Returns the next sync, or `None` if no write is pending or the disk is full.
-    pub(crate) fn next_sync(&self) -> Option<ScheduledSync> {
-        match self.pending.front() {
-            Some(oldest) if self.mode != DiskMode::Full => {
-                Some(ScheduledSync { due_us: oldest.due_us, sequence: oldest.sequence })
-            }
-            _ => None,
-        }
-    }
-
-    /// Issues a write and returns the time at which it will be durable. `default_sync_us` is the cluster's sync time.
-    pub(crate) fn issue(
-        &mut self,
-        new_write: NewWrite<P>,
-        now_us: u64,
-        seed: u64,
-        node: NodeId,
-        default_sync_us: (u64, u64),
-    ) -> u64 {
-        let NewWrite { write, transfer_us, sequence, cause } = new_write;
-        self.issued += 1;
-
-        let factor = if self.mode == DiskMode::Slow { SLOW_FACTOR } else { 1 };
-        let (low, high) = self.sync_us.unwrap_or((default_sync_us.0 * factor, default_sync_us.1 * factor));
-        let sync_us = if low == high {
-            low
-        } else {
-            let bits = random::keyed(seed, Domain::DiskSync, &[u64::from(node.0), self.issued]);
-            random::in_range(bits, low, high)
-        };
-        let duration_us = sync_us.saturating_add(transfer_us.saturating_mul(factor));
-
-        // The disk handles one write at a time, so this one starts when the previous one finishes.
-        let start_us = self.pending.back().map_or(now_us, |last| last.due_us);
-        let due_us = if self.mode == DiskMode::Full { u64::MAX } else { start_us.saturating_add(duration_us) };
-        self.pending.push_back(Pending { write, duration_us, due_us, sequence, cause });
-        due_us
-    }
-
-    /// Makes the oldest write durable and returns the step that issued it.
-    pub(crate) fn sync_one(&mut self) -> u64 {
-        let Pending { write, cause, .. } = self.pending.pop_front().expect("a sync needs a pending write");
-        self.durable.apply(write);
-        self.synced += 1;
-        cause
-    }
-
-    /// Sets the failure mode and sync time. Entering or leaving [`DiskMode::Full`] reschedules the pending writes.
-    pub(crate) fn set_mode(&mut self, mode: DiskMode, sync_us: Option<(u64, u64)>, now_us: u64) {
-        let old_mode = std::mem::replace(&mut self.mode, mode);
-        self.sync_us = sync_us;
-        if (old_mode == DiskMode::Full) == (mode == DiskMode::Full) {
-            return;
-        }
-
-        let mut start_us = now_us;
-        for write in &mut self.pending {
-            write.due_us = if mode == DiskMode::Full { u64::MAX } else { start_us.saturating_add(write.duration_us) };
-            start_us = write.due_us;
-        }
-    }
-
-    /// Simulates a crash, and returns the number of unsynced writes that were lost.
-    pub(crate) fn crash(&mut self, seed: u64, node: NodeId, incarnation: u32) -> u32 {
-        let pending = self.pending.len() as u64;
-        let kept = match self.mode {
-            DiskMode::LoseUnsynced | DiskMode::Full => 0,
-            DiskMode::Normal | DiskMode::Torn | DiskMode::Slow => {
-                let key = [u64::from(node.0), u64::from(incarnation)];
-                random::in_range(random::keyed(seed, Domain::DiskCrash, &key), 0, pending)
-            }
-        };
-
-        for _ in 0..kept {
-            self.sync_one();
-        }
-        if self.mode == DiskMode::Torn {
-            self.tear();
-        }
-        self.lose_unsynced();
-        (pending - kept) as u32
-    }
-
-    /// Leaves a torn record at the end of the log, if the oldest pending write is an append.
-    pub(crate) fn tear(&mut self) {
-        let torn = matches!(self.pending.front(), Some(Pending { write: Write::Append(_), .. }));
-        if torn && self.durable.unreadable.is_none() {
-            self.durable.unreadable = Some(Vec::new());
-        }
-    }
-
-    /// Discards all pending writes.
-    pub(crate) fn lose_unsynced(&mut self) {
-        self.pending.clear();
-        self.synced = self.issued;
-    }
-}

@@ -1,14 +1,15 @@
 //! Runs a world against a schedule of commands.
-//!
-//! A command applies before the other events of its instant, unless it says how many of them come first. The page
-//! stamps each command with that number, so a replay applies it in the same place.
 
 use crate::command::Stamped;
 use crate::protocol::Protocol;
-use crate::world::record::Observer;
-use crate::world::{ClusterConfig, World};
+use crate::recorder::Recorder;
+use crate::simulation::{Seekable, Simulation};
+use crate::world::record::{Observed, Observer};
+use crate::world::{ClusterConfig, Net, World};
 
 /// Runs a [`World`], interleaving its events with a list of scheduled commands.
+///
+/// A command applies before the other events of its instant, unless it says how many of them come first.
 ///
 /// # Examples
 ///
@@ -64,15 +65,7 @@ impl<P: Protocol, O: Observer<P>> Driver<P, O> {
 
     /// Returns whether the next step is a command that is due at or before `horizon_us`.
     pub fn command_is_next(&mut self, commands: &[Stamped<P::Op>], horizon_us: u64) -> bool {
-        let next_us = self.world.next_event_us();
-        commands.get(self.applied).is_some_and(|next| next.at_us <= horizon_us && self.precedes_event(next, next_us))
-    }
-
-    /// Returns whether a command runs before the next event, which is due at `next_us`.
-    fn precedes_event(&self, command: &Stamped<P::Op>, next_us: Option<u64>) -> bool {
-        let Some(next_us) = next_us else { return true };
-        let at_us = command.at_us;
-        at_us < next_us || (at_us == next_us && self.world.events_at(at_us) >= command.after)
+        Simulation::command_is_next(self, commands, horizon_us)
     }
 
     /// Executes the next command or event due at or before `horizon_us`, or returns `false` if there is none.
@@ -80,32 +73,57 @@ impl<P: Protocol, O: Observer<P>> Driver<P, O> {
     /// `commands` must be sorted by time. Only commands that have not been applied may change between calls.
     #[inline]
     pub fn step(&mut self, commands: &[Stamped<P::Op>], horizon_us: u64) -> bool {
-        let next_us = self.world.next_event_us();
-        if let Some(next) = commands.get(self.applied)
-            && self.precedes_event(next, next_us)
-        {
-            if next.at_us > horizon_us {
-                return false;
-            }
-            self.world.command_at(next.at_us, &next.command, &mut self.observer);
-            self.applied += 1;
-            return true;
-        }
-
-        match next_us {
-            Some(next_us) if next_us <= horizon_us => {
-                self.world.run_next(next_us, &mut self.observer);
-                true
-            }
-            _ => false,
-        }
+        let sink = &mut Observed(&mut self.observer);
+        self.world.step_with((commands, &mut self.applied), horizon_us, Clone::clone, sink)
     }
 
     /// Executes everything due at or before `time_us`, then advances the clock to that time.
     pub fn run_until(&mut self, commands: &[Stamped<P::Op>], time_us: u64) {
-        while self.step(commands, time_us) {}
-        if time_us > self.world.time_us() {
-            self.world.idle_until(time_us);
-        }
+        Simulation::run_until(self, commands, time_us);
+    }
+}
+
+impl<P: Protocol, O: Observer<P>> Simulation for Driver<P, O> {
+    type Op = P::Op;
+
+    fn net(&self) -> &Net {
+        self.world.net()
+    }
+
+    fn applied(&self) -> usize {
+        self.applied
+    }
+
+    fn next_event_us(&mut self) -> Option<u64> {
+        self.world.next_event_us()
+    }
+
+    #[inline]
+    fn step(&mut self, commands: &[Stamped<P::Op>], horizon_us: u64) -> bool {
+        Self::step(self, commands, horizon_us)
+    }
+
+    fn idle_until(&mut self, time_us: u64) {
+        self.world.idle_until(time_us);
+    }
+}
+
+impl<P: Protocol, O: Observer<P>> Seekable for Driver<P, O> {
+    type Replay = Recorder<P>;
+
+    fn replay(&self) -> Recorder<P> {
+        Recorder::resume(self.world.clone(), self.applied)
+    }
+
+    fn extra_work(&self) -> u64 {
+        self.observer.extra_work()
+    }
+
+    fn keyframe_bytes(&self) -> usize {
+        self.world.keyframe_bytes()
+    }
+
+    fn bytes_estimate(&self) -> usize {
+        self.world.bytes_estimate() + size_of::<Self>() - size_of::<World<P>>()
     }
 }

@@ -42,6 +42,8 @@ pub mod params;
 pub mod protocol;
 mod queue;
 pub mod random;
+pub mod recorder;
+pub mod simulation;
 pub mod testing;
 pub mod timeline;
 pub mod topology;
@@ -60,6 +62,7 @@ pub use network::{Flight, InFlight, LinkChange, LinkProfile, LossReason, Message
 pub use operation::{Arg, Args, Operation};
 pub use params::{ParamKey, ParamSpec, Params};
 pub use protocol::{Data, Flag, Flags, Fx, Named, Protocol, RequestId};
+pub use recorder::Recorder;
 pub use timeline::{BranchId, Timeline};
 pub use topology::Topology;
 pub use world::record::{Event, Observer, Outcome, Record};

@@ -6,7 +6,7 @@
 //! Durable messages and replies are returned immediately and marked as [`durable`](field@Sent::durable). Writes stay
 //! unsynced until [`Bench::sync`].
 
-use crate::disk::{Disk, DiskDrive, NewWrite, Write};
+use crate::disk::{Disk, Write};
 use crate::map::Map;
 use crate::network::NodeId;
 use crate::protocol::{DrawCounters, Effect, Fx, Protocol, RequestId};
@@ -146,13 +146,14 @@ pub struct Bench<P: Protocol> {
     /// The protocol's configuration, which may be changed between events.
     pub config: P::Config,
     node: Option<P>,
-    drive: DiskDrive<P>,
+    disk: Disk<P>,
+    /// The writes that are not durable yet, oldest first.
+    unsynced: Vec<Write<P>>,
     /// The deadline of each running timer, in µs.
     timers: Map<P::Timer, u64>,
     counters: DrawCounters,
     incarnation: u32,
     now_us: u64,
-    writes: u64,
     requests: u32,
 }
 
@@ -164,12 +165,12 @@ impl<P: Protocol> Bench<P> {
             nodes,
             config,
             node: None,
-            drive: DiskDrive::default(),
+            disk: Disk::default(),
+            unsynced: Vec::new(),
             timers: Map::new(),
             counters: DrawCounters::new(),
             incarnation: 0,
             now_us: 0,
-            writes: 0,
             requests: 0,
         };
         let effects = bench.start();
@@ -183,7 +184,7 @@ impl<P: Protocol> Bench<P> {
 
     /// Returns the durable contents of the node's disk.
     pub const fn disk(&self) -> &Disk<P> {
-        &self.drive.durable
+        &self.disk
     }
 
     /// Returns the time on the node's clocks, in µs.
@@ -225,8 +226,8 @@ impl<P: Protocol> Bench<P> {
 
     /// Makes all pending writes durable.
     pub fn sync(&mut self) {
-        while self.drive.pending() > 0 {
-            self.drive.sync_one();
+        for write in self.unsynced.drain(..) {
+            self.disk.apply(write);
         }
     }
 
@@ -235,9 +236,9 @@ impl<P: Protocol> Bench<P> {
         match unsynced {
             Unsynced::Kept => self.sync(),
             Unsynced::Lost => {}
-            Unsynced::Torn => self.drive.tear(),
+            Unsynced::Torn => self.disk.tear(self.unsynced.first()),
         }
-        self.drive.lose_unsynced();
+        self.unsynced.clear();
 
         self.node = None;
         self.timers.clear();
@@ -247,7 +248,7 @@ impl<P: Protocol> Bench<P> {
     }
 
     fn start(&mut self) -> Effects<P> {
-        let disk = self.drive.durable.clone();
+        let disk = self.disk.clone();
         let mut booted = None;
         let effects = self.with_fx(|_, fx| booted = Some(P::boot(&disk, fx)));
         self.node = booted;
@@ -268,7 +269,7 @@ impl<P: Protocol> Bench<P> {
             source: Source::new(SEED, Domain::Node, &[u64::from(self.me.0), u64::from(self.incarnation)]),
             monotonic_us: self.now_us,
             wall_us: self.now_us.try_into().unwrap_or(i64::MAX),
-            unsynced_writes: self.drive.pending(),
+            unsynced_writes: self.unsynced.len(),
             config: &self.config,
             counters: &mut self.counters,
             effects: &mut effects,
@@ -279,11 +280,7 @@ impl<P: Protocol> Bench<P> {
             match effect {
                 Effect::SetTimer { timer, after_us } => drop(self.timers.insert(*timer, self.now_us + after_us)),
                 Effect::CancelTimer(timer) => drop(self.timers.remove(timer)),
-                Effect::Write(write) => {
-                    self.writes += 1;
-                    let new_write = NewWrite { write: write.clone(), transfer_us: 0, sequence: self.writes, cause: 0 };
-                    self.drive.issue(new_write, self.now_us, SEED, self.me, (0, 0));
-                }
+                Effect::Write(write) => self.unsynced.push(write.clone()),
                 Effect::Send { .. } | Effect::Reply { .. } | Effect::Note(_) => {}
             }
         }

@@ -2,26 +2,10 @@
 
 use std::rc::Rc;
 
-use sim::{LossReason, Observer, Outcome, Protocol, Record, World};
+use sim::{LossReason, Outcome, Protocol, Record, World};
 
 /// Alters a record before the oracle sees it.
 pub(crate) type Mutation<P> = Rc<dyn Fn(&mut Record<P>, &World<P>)>;
-
-/// Passes each record to an oracle, through a mutation if there is one.
-#[derive(Clone)]
-pub(crate) struct Tampered<P: Protocol, O> {
-    pub oracle: O,
-    pub mutation: Option<Mutation<P>>,
-}
-
-impl<P: Protocol, O: Observer<P>> Observer<P> for Tampered<P, O> {
-    fn observe(&mut self, record: &Record<P>, world: &World<P>) {
-        let Some(mutate) = &self.mutation else { return self.oracle.observe(record, world) };
-        let mut record = record.clone();
-        mutate(&mut record, world);
-        self.oracle.observe(&record, world);
-    }
-}
 
 /// The notes of a step, for a mutation to change.
 pub fn notes_mut<P: Protocol>(record: &mut Record<P>) -> impl Iterator<Item = &mut P::Note> {

@@ -11,11 +11,13 @@ use lab::commands::ops;
 use lab::definition::{Lab, LabContext, Setup};
 use lab::input::names::Names;
 use lab::runtime::checks::Checks;
+use lab::runtime::typed::TypedLab;
 use serde_json::Value;
 use session::Run;
-use sim::{Command, Driver, NodeId, Observer, Protocol, Record, Stamped, World};
+use sim::simulation::Simulation;
+use sim::{Command, NodeId, Protocol, Record, Stamped, World};
 
-use crate::mutant::Tampered;
+use crate::mutant::Mutation;
 use crate::proof::witness;
 
 type Op<L> = <<L as Lab>::Protocol as Protocol>::Op;
@@ -27,7 +29,9 @@ pub struct Trial<L: Lab> {
     entry: &'static Entry,
     names: Names,
     scheduled: Vec<Stamped<Op<L>>>,
-    driver: Driver<L::Protocol, Tampered<L::Protocol, Checks<L>>>,
+    lab: TypedLab<L>,
+    checks: Checks,
+    mutation: Option<Mutation<L::Protocol>>,
     /// The time of the verdicts. Only hand-built steps move it past the world's time.
     now_us: u64,
 }
@@ -35,10 +39,16 @@ pub struct Trial<L: Lab> {
 impl<L: Lab> Trial<L> {
     #[track_caller]
     pub(crate) fn new(run: &Run, setup: Setup<L>) -> Self {
-        let checks = Checks::new(run.config(), setup.oracle, setup.names.clone(), &setup.config, &setup.cluster);
-        let observer = Tampered { oracle: checks, mutation: None };
-        let driver = Driver::new(run.seed, setup.config, setup.cluster, observer);
-        let mut trial = Self { entry: run.entry, names: setup.names.into(), scheduled: Vec::new(), driver, now_us: 0 };
+        let ids = setup.names.clone();
+        let boots = setup.cluster.nodes;
+        let lab = TypedLab::new(setup, run.seed);
+        let checks = Checks::new(run.config(), ids.clone(), &lab);
+
+        let mut trial =
+            Self { entry: run.entry, names: ids.into(), scheduled: Vec::new(), lab, checks, mutation: None, now_us: 0 };
+        for _ in 0..boots {
+            trial.step(0);
+        }
         for Stamped { at_us, after, command } in run.commands.iter().cloned() {
             trial.scheduled.push(Stamped { at_us, after, command: trial.read_op(command) });
         }
@@ -52,8 +62,11 @@ impl<L: Lab> Trial<L> {
 
     /// Runs every event and scheduled command up to a time in µs.
     pub fn run_until_us(&mut self, time_us: u64) -> &mut Self {
-        self.driver.run_until(&self.scheduled, time_us);
-        self.now_us = self.driver.world.time_us();
+        while self.step(time_us) {}
+        if time_us > self.world().time_us() {
+            self.lab.cluster.idle_until(time_us);
+        }
+        self.now_us = self.lab.cluster.world.time_us();
         self
     }
 
@@ -61,8 +74,8 @@ impl<L: Lab> Trial<L> {
     #[track_caller]
     pub fn run_until(&mut self, limit_ms: u64, done: impl Fn(&Self) -> bool) -> &mut Self {
         while !done(self) {
-            assert!(self.driver.step(&self.scheduled, limit_ms * 1_000), "not done after {limit_ms} ms");
-            self.now_us = self.driver.world.time_us();
+            assert!(self.step(limit_ms * 1_000), "not done after {limit_ms} ms");
+            self.now_us = self.lab.cluster.world.time_us();
         }
         self
     }
@@ -71,7 +84,8 @@ impl<L: Lab> Trial<L> {
     #[track_caller]
     pub fn apply(&mut self, command: impl Into<LabCommand>) -> &mut Self {
         let command = self.resolve(&command.into());
-        self.driver.world.command(&command, &mut self.driver.observer);
+        self.lab.cluster.command(command);
+        self.check_latest_step();
         self
     }
 
@@ -79,13 +93,13 @@ impl<L: Lab> Trial<L> {
     #[track_caller]
     pub fn apply_unobserved(&mut self, command: impl Into<LabCommand>) -> &mut Self {
         let command = self.resolve(&command.into());
-        self.driver.world.command(&command, &mut ());
+        self.lab.cluster.command(command);
         self
     }
 
     /// Alters every later record before the oracle sees it.
     pub fn tamper(&mut self, mutate: impl Fn(&mut Record<L::Protocol>, &World<L::Protocol>) + 'static) -> &mut Self {
-        self.driver.observer.mutation = Some(Rc::new(mutate));
+        self.mutation = Some(Rc::new(mutate));
         self
     }
 
@@ -96,22 +110,18 @@ impl<L: Lab> Trial<L> {
 
     /// The cluster.
     pub fn world(&self) -> &World<L::Protocol> {
-        &self.driver.world
+        &self.lab.cluster.world
     }
 
     /// The oracle.
     pub fn oracle(&self) -> &L::Oracle {
-        self.checks().oracle()
-    }
-
-    fn checks(&self) -> &Checks<L> {
-        &self.driver.observer.oracle
+        &self.lab.oracle
     }
 
     /// The state of the service, with the verdict on `clients-served`.
     #[track_caller]
     pub fn service(&self) -> ServiceReport {
-        self.checks().service(self.world()).expect("a lab with a workload")
+        self.checks.service(&self.lab).expect("a lab with a workload")
     }
 
     /// The state of the service in a sentence, as the summary has it.
@@ -122,7 +132,7 @@ impl<L: Lab> Trial<L> {
 
     /// The argument of a lab's pane functions.
     pub fn context(&self) -> LabContext<'_, L> {
-        self.checks().context(self.world(), &self.names)
+        self.lab.context(self.checks.context(&self.names))
     }
 
     /// The id of a node.
@@ -149,7 +159,7 @@ impl<L: Lab> Trial<L> {
     pub fn metric(&self, id: &str) -> u64 {
         let known = self.entry.metrics();
         let Some(index) = known.iter().position(|known| *known == id) else { panic!("no metric {id} in {known:?}") };
-        self.checks().metrics(self.world(), self.now_us)[index]
+        self.checks.metrics(&self.lab, self.now_us)[index]
     }
 
     /// The values of several metrics.
@@ -224,12 +234,29 @@ impl<L: Lab> Trial<L> {
 
     /// Applies a command to the world alone.
     pub(crate) fn change_world(&mut self, command: &Command<Op<L>>) {
-        self.driver.world.command(command, &mut ());
+        self.lab.cluster.command(command.clone());
     }
 
     /// Shows the oracle a record that the world did not produce.
     pub(crate) fn observe(&mut self, record: &Record<L::Protocol>) {
-        self.driver.observer.observe(record, &self.driver.world);
+        self.lab.cluster.record = record.clone();
+        self.check_latest_step();
+    }
+
+    fn step(&mut self, horizon_us: u64) -> bool {
+        let has_stepped = self.lab.cluster.step(&self.scheduled, horizon_us);
+        if has_stepped {
+            self.check_latest_step();
+        }
+        has_stepped
+    }
+
+    /// Passes the latest record to the checks, through the mutation if there is one.
+    fn check_latest_step(&mut self) {
+        if let Some(mutate) = &self.mutation {
+            mutate(&mut self.lab.cluster.record, &self.lab.cluster.world);
+        }
+        self.checks.observe(&mut self.lab);
     }
 
     /// Advances the time of the verdicts, but not that of the world.

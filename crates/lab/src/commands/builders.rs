@@ -160,6 +160,11 @@ impl LabCommand {
         self.at_us(time_ms * 1_000)
     }
 
+    /// A command that needs no names or settings.
+    fn fixed(command: Command<ErasedOp>) -> Self {
+        Self::new(move |_| Ok(command.clone()))
+    }
+
     /// Schedules the command at a time in µs.
     #[must_use]
     pub fn at_us(self, at_us: u64) -> TimedCommand {
@@ -170,7 +175,7 @@ impl LabCommand {
 /// For commands that have no constructor here.
 impl<Op: Operation + Clone + 'static> From<Command<Op>> for LabCommand {
     fn from(command: Command<Op>) -> Self {
-        Self::new(move |_| command.clone().try_map_op(|op| Ok(ErasedOp::of(&op))))
+        Self::fixed(command.map_op(&ErasedOp::of))
     }
 }
 

@@ -328,7 +328,11 @@ pub fn read<O: Operation>(value: &Value, names: &Names, known: &[OpInfo]) -> Res
 }
 
 /// Parses the name and arguments of one of the `known` operations.
-fn read_args(value: &Value, names: &Names, known: &[OpInfo]) -> Result<(&'static str, Vec<Arg>), InputError> {
+pub(crate) fn read_args(
+    value: &Value,
+    names: &Names,
+    known: &[OpInfo],
+) -> Result<(&'static str, Vec<Arg>), InputError> {
     let list = || known.iter().map(OpInfo::form).collect::<Vec<_>>().join(", ");
     let (word, argument) = match value {
         Value::String(word) => (word.as_str(), &Value::Null),

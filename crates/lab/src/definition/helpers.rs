@@ -104,9 +104,15 @@ pub fn latencies(caption: &str, measured: &Histogram) -> pane::Histogram {
 /// Returns the time `lead_us` before the first timer that matches `counts` fires, in µs. Use it for
 /// [`Lab::opening_us`](super::Lab::opening_us).
 pub fn before_first<P: Protocol>(world: &World<P>, lead_us: u64, counts: impl Fn(NodeId, P::Timer) -> bool) -> u64 {
-    let running = world.node_ids().flat_map(|id| world.timers(id).map(move |running| (id, running)));
-    let due_us = running.filter(|(id, running)| counts(*id, running.timer)).map(|(_, running)| running.due_us);
-    due_us.min().unwrap_or(0).saturating_sub(lead_us)
+    let mut first_us: Option<u64> = None;
+    for node in world.node_ids() {
+        for running in world.timers(node) {
+            if counts(node, running.timer) {
+                first_us = Some(first_us.map_or(running.due_us, |first_us| first_us.min(running.due_us)));
+            }
+        }
+    }
+    first_us.unwrap_or(0).saturating_sub(lead_us)
 }
 
 /// Returns a node's index among the present nodes, in linear time. It differs from the id once a machine is removed.

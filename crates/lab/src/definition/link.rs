@@ -32,7 +32,7 @@ impl LinkContext<'_> {
     }
 }
 
-/// Removes the links that `is_used` rejects. `ids` lists the stage's nodes. Not generic, so that all labs share one copy.
+/// Removes the links that `is_used` rejects. `ids` lists the stage's nodes.
 pub(crate) fn retain_used(stage: &mut Stage, ids: &[NodeId], is_used: &dyn Fn(LinkContext<'_>) -> bool) {
     let mut links = std::mem::take(&mut stage.links);
     links.retain(|link| {

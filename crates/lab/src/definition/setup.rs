@@ -38,7 +38,7 @@ impl<L: Lab> Setup<L> {
         oracle: L::Oracle,
         layout: Vec<Position>,
     ) -> Self {
-        let cluster = ClusterConfig { disk_sync_us: (1_000, 1_000), ..ClusterConfig::of(names.first().count() as u32) };
+        let cluster = default_cluster(&names);
         let fault_model = FaultModel::of(&[], 0, 0);
         Self { config, cluster, oracle, names, layout, fault_model, planned_ops: Vec::new(), closing_ops: Vec::new() }
     }
@@ -48,11 +48,7 @@ impl<L: Lab> Setup<L> {
     #[must_use]
     pub fn of(run: RunConfig<'_>) -> Self {
         let mut setup = L::setup(run);
-        let added = (0..ADDED_MAX as usize).map(layout::added_node);
-        setup.cluster.positions = setup.layout.iter().copied().chain(added).map(|Position { x, y }| (x, y)).collect();
-        for param in run.info.params {
-            setup.cluster.set(param.id(), run.range(param));
-        }
+        apply_common_settings(&mut setup.cluster, &setup.layout, run);
         setup
     }
 
@@ -61,4 +57,16 @@ impl<L: Lab> Setup<L> {
     pub fn service_limits(&self) -> ServiceLimits {
         L::Clients::default().limits(&self.config, &across_sites(&self.cluster, &L::Protocol::topology(&self.config)))
     }
+}
+
+fn apply_common_settings(cluster: &mut ClusterConfig, layout: &[Position], run: RunConfig<'_>) {
+    let added = (0..ADDED_MAX as usize).map(layout::added_node);
+    cluster.positions = layout.iter().copied().chain(added).map(|Position { x, y }| (x, y)).collect();
+    for param in run.info.params {
+        cluster.set(param.id(), run.range(param));
+    }
+}
+
+fn default_cluster(names: &check::Names) -> ClusterConfig {
+    ClusterConfig { disk_sync_us: (1_000, 1_000), ..ClusterConfig::of(names.first().count() as u32) }
 }

@@ -168,7 +168,19 @@ pub fn from_notes<P: Protocol, N: Into<Option<Narration>>>(
     record: &Record<P>,
     narrate: impl Fn(&P::Note) -> N,
 ) -> Option<Narration> {
-    record.notes().filter_map(|note| narrate(note).into()).max_by_key(|narration| narration.weight)
+    let mut weightiest = None;
+    for note in record.notes() {
+        keep_weightiest(&mut weightiest, narrate(note).into());
+    }
+    weightiest
+}
+
+fn keep_weightiest(weightiest: &mut Option<Narration>, next: Option<Narration>) {
+    if let Some(next) = next
+        && weightiest.as_ref().is_none_or(|earlier| next.weight >= earlier.weight)
+    {
+        *weightiest = Some(next);
+    }
 }
 
 #[cfg(test)]

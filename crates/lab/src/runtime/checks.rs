@@ -7,24 +7,25 @@
 use std::borrow::Cow;
 use std::rc::Rc;
 
-use check::works::Backlogs;
-use check::{At, Oracle, Status, Verdict};
-use sim::{ClusterConfig, Command, DiskMode, Event, NodeId, Observer, Outcome, ParamKey, Protocol, Record, World};
+use check::{At, Status, Verdict};
+use sim::{Command, Net, NodeId, ParamKey};
 
 use crate::clients::{
-    CLIENTS_SERVED, Cause, ClientFlow, ClientLedger, ClientState, Faults, Health, Judge, ServiceLimits, ServiceReport,
-    Traffic, across_sites,
+    CLIENTS_SERVED, Cause, ClientFlow, ClientLedger, ClientState, Faults, Health, Judge, ServiceReport, Traffic,
 };
 use crate::commands::distance::{CommandRole, Distances};
-use crate::definition::{ClientModel, Lab, LabContext};
 use crate::info::RunConfig;
 use crate::info::display_options::DisplayOptions;
 use crate::info::pace::Pace;
 use crate::input::names::Names;
+use crate::runtime::causes::{CauseFinder, Extent};
+use crate::runtime::typed::{AnyEvent, AnyOutcome, ClientTraits, LabChecks, StepKind, StepSummary, ViewContext};
 
-/// Observes a run with the lab's oracle, then enters the step in the client ledger.
-pub struct Checks<L: Lab> {
-    sources: Sources<L>,
+/// Shows each step to the lab's oracle, then enters it in the client ledger.
+#[derive(Clone)]
+pub struct Checks {
+    causes: CauseFinder,
+    clients: ClientTraits,
     keeps_ledger: bool,
     traffic: Traffic,
     ledger: ClientLedger,
@@ -33,144 +34,18 @@ pub struct Checks<L: Lab> {
     display: DisplayOptions,
 }
 
-/// The state from which causes are found.
-struct Sources<L: Lab> {
-    oracle: L::Oracle,
-    model: L::Clients,
-    backlogs: Backlogs,
-    /// Whether `backlogs` may have an entry.
-    has_backlog: bool,
-    /// The time of the latest command that may have delayed a message, in µs.
-    delayed_until_us: Option<u64>,
-    /// Sweeps drag no node, and leave it empty.
-    distances: Rc<Distances>,
-}
-
-/// The part of a flow's work for which a cause is wanted.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Extent {
-    Failures,
-    Outage,
-}
-
-impl<L: Lab> Clone for Checks<L> {
-    fn clone(&self) -> Self {
-        let Sources { oracle, model, backlogs, distances, .. } = &self.sources;
-        let sources = Sources {
-            oracle: oracle.clone(),
-            model: model.clone(),
-            backlogs: backlogs.clone(),
-            distances: Rc::clone(distances),
-            ..self.sources
-        };
-        Self {
-            sources,
-            traffic: self.traffic.clone(),
-            ledger: self.ledger.clone(),
-            judge: self.judge.clone(),
-            names: self.names.clone(),
-            display: self.display.clone(),
-            ..*self
-        }
-    }
-}
-
-impl<L: Lab> Sources<L> {
-    /// The cause that would explain some failures of a flow, or with [`Extent::Outage`] the failure of all its work.
-    fn find_cause(&self, flow: ClientFlow, extent: Extent, world: &World<L::Protocol>) -> Option<Cause> {
-        let disk = |node| self.check_disk(node, world);
-        self.find_cause_by(Health::new(world.net(), &disk).allowing(&self.distances), flow, extent, world)
-    }
-
-    /// Distance as the cause, if a flow depends on a long link. Call it only if there is no other cause.
-    fn find_far_node(&self, flow: ClientFlow, extent: Extent, world: &World<L::Protocol>) -> Option<Cause> {
-        let node = self.distances.farthest(world.net())?;
-        let disk = |node| self.check_disk(node, world);
-        self.find_cause_by(Health::new(world.net(), &disk), flow, extent, world).map(|_| Cause::Far(node))
-    }
-
-    fn find_cause_by(
-        &self,
-        health: Health<'_>,
-        flow: ClientFlow,
-        extent: Extent,
-        world: &World<L::Protocol>,
-    ) -> Option<Cause> {
-        let served = health.node(flow.client).and_then(|()| self.model.can_serve(flow, health, world, &self.oracle));
-        match served {
-            Err(cause) if extent == Extent::Failures || !self.model.serves_part(flow, health, world) => Some(cause),
-            _ => self.delayed_message(world),
-        }
-    }
-
-    fn outage_cause(&self, world: &World<L::Protocol>) -> impl Fn(ClientFlow) -> Option<Cause> {
-        move |flow| {
-            self.find_cause(flow, Extent::Outage, world).or_else(|| self.find_far_node(flow, Extent::Outage, world))
-        }
-    }
-
-    /// The limits of the service. Clients of a far node wait longer, and that is as usual.
-    fn limits(&self, world: &World<L::Protocol>) -> ServiceLimits {
-        if self.distances.farthest(world.net()).is_none() {
-            return self.model.limits(world.config(), &across_sites(world.cluster(), world.topology()));
-        }
-        self.model.limits(world.config(), &self.distances.widen(world.cluster()))
-    }
-
-    fn check_disk(&self, node: NodeId, world: &World<L::Protocol>) -> Result<(), Cause> {
-        let (mode, sync_us) = world.disk_mode(node);
-        let is_slow = mode == DiskMode::Slow || sync_us.is_some_and(|(_, high)| high > world.cluster().disk_sync_us.1);
-        if mode == DiskMode::Full {
-            if world.unsynced_writes(node) > 0 { Err(Cause::DiskFull(node)) } else { Ok(()) }
-        } else if is_slow || self.backlogs.contains(node) {
-            Err(Cause::DiskSlow(node))
-        } else {
-            Ok(())
-        }
-    }
-
-    /// Looks for a message that was held by hand, or is still on its way from before a link was repaired.
-    fn delayed_message(&self, world: &World<L::Protocol>) -> Option<Cause> {
-        let until_us = self.delayed_until_us?;
-        world.flights().iter().filter(|flight| flight.sent_us <= until_us).find_map(|flight| {
-            let (from, to) = (flight.id.from, flight.id.to);
-            if flight.held() {
-                (!world.link_held(from, to) && !world.is_paused(to)).then_some(Cause::Other("a message is held"))
-            } else {
-                let is_late = flight.due_us > world.time_us().saturating_add(world.longest_way_us(from, to));
-                is_late.then_some(Cause::Other("delayed messages are still on their way"))
-            }
-        })
-    }
-}
-
-impl<L: Lab> Checks<L> {
+impl Checks {
     /// Creates the checks for a run that has not started.
     #[must_use]
-    pub fn new(
-        run: RunConfig<'_>,
-        oracle: L::Oracle,
-        names: check::Names,
-        config: &<L::Protocol as Protocol>::Config,
-        cluster: &ClusterConfig,
-    ) -> Self {
-        let model = L::Clients::default();
-        let limits = model.limits(config, &across_sites(cluster, &L::Protocol::topology(config)));
-        let ledger = ClientLedger::new(limits, Pace::of(run.info).window_us);
-
-        let sources = Sources {
-            oracle,
-            model,
-            backlogs: Backlogs::default(),
-            has_backlog: false,
-            delayed_until_us: None,
-            distances: Rc::default(),
-        };
+    pub fn new(run: RunConfig<'_>, names: check::Names, lab: &dyn LabChecks) -> Self {
+        let causes = CauseFinder::default();
+        let clients = lab.client_traits();
         Self {
-            sources,
-            keeps_ledger: L::Clients::HAS_WORKLOAD,
+            ledger: ClientLedger::new(causes.limits(lab), Pace::of(run.info).window_us),
+            causes,
+            clients,
+            keeps_ledger: clients.has_workload,
             traffic: Traffic::default(),
-            ledger,
             judge: Judge::default(),
             names,
             display: DisplayOptions::of(run),
@@ -179,72 +54,58 @@ impl<L: Lab> Checks<L> {
 
     /// Leaves out what only displays need, for a sweep. A benchmark can leave out the whole ledger.
     #[cfg(not(target_family = "wasm"))]
-    pub(crate) const fn for_sweep(mut self, keeps_ledger: bool) -> Self {
+    pub(crate) const fn simplify_for_sweep(&mut self, keeps_ledger: bool) {
         self.keeps_ledger &= keeps_ledger;
         self.ledger.keeps_history = false;
-        self
-    }
-
-    /// The lab's own oracle.
-    pub const fn oracle(&self) -> &L::Oracle {
-        &self.sources.oracle
     }
 
     pub(crate) const fn ledger(&self) -> &ClientLedger {
         &self.ledger
     }
 
-    /// Enters a step in the ledger, without judging the service.
-    pub(crate) fn observe_for_probe(
-        &mut self,
-        record: &Record<L::Protocol>,
-        world: &World<L::Protocol>,
-        with_oracle: bool,
-    ) {
-        if with_oracle {
-            self.sources.oracle.observe(record, world);
-        }
-        self.ledger.keeps_history = false;
-        self.ledger.advance(record.time_us);
-        self.sources.model.observe(record, world, &self.sources.oracle, &mut self.ledger);
+    /// The noun for the clients' work.
+    pub(crate) const fn unit(&self) -> &'static str {
+        self.clients.unit
     }
 
-    /// Whether a `set` command would change a parameter or a display option.
-    pub(crate) fn would_set(&self, world: &World<L::Protocol>, key: ParamKey, value: (u64, u64)) -> bool {
-        world.would_set(key, value) || self.display.would_set(key, value)
+    /// Whether a command would change anything, a display option included.
+    pub(crate) fn would_change(&self, command: &Command<()>, lab: &dyn LabChecks) -> bool {
+        let would_set =
+            |key: ParamKey, value| lab.cluster().would_set(key, value) || self.display.would_set(key, value);
+        lab.net().would_change(command, &would_set)
     }
 
     /// The lengths of the links.
     pub fn distances(&self) -> &Distances {
-        &self.sources.distances
+        &self.causes.distances
     }
 
-    /// The view from which the lab builds its displays.
-    pub const fn context<'a>(&'a self, world: &'a World<L::Protocol>, names: &'a Names) -> LabContext<'a, L> {
-        LabContext { world, oracle: self.oracle(), ledger: &self.ledger, names, display: &self.display }
+    /// The shared part of the view from which the lab builds its displays.
+    pub const fn context<'a>(&'a self, names: &'a Names) -> ViewContext<'a> {
+        ViewContext { ledger: &self.ledger, names, display: &self.display }
     }
 
-    /// The state of the service at the world's time, if the lab has a workload.
-    pub fn service(&self, world: &World<L::Protocol>) -> Option<ServiceReport> {
-        if !L::Clients::HAS_WORKLOAD {
+    /// The state of the service at the run's time, if the lab has a workload.
+    pub fn service(&self, lab: &dyn LabChecks) -> Option<ServiceReport> {
+        if !self.clients.has_workload {
             return None;
         }
 
-        let at = At { step: world.step_count(), time_us: world.time_us() };
+        let at = now(lab.net());
         let ledger = self.ledger_at(at.time_us);
-        let miss = self.judge.miss_at(&ledger, at, &self.sources.outage_cause(world));
+        let miss = self.judge.miss_at(&ledger, at, &self.causes.of_outage(lab));
 
-        let find_cause = |flow| self.sources.find_cause(flow, Extent::Failures, world);
-        let report = ServiceReport::new(&ledger, at.time_us, L::Clients::UNIT, miss, &find_cause);
-        let report = report.or_cause(&|flow| self.sources.find_far_node(flow, Extent::Failures, world));
-        Some(report.with_faults(|flow| self.faults(world, &ledger.clients_except(flow.client))))
+        let find_cause = |flow| self.causes.find(flow, Extent::Failures, lab);
+        let report = ServiceReport::new(&ledger, at.time_us, self.clients.unit, miss, &find_cause);
+        let report = report.or_cause(&|flow| self.causes.find_far_node(flow, Extent::Failures, lab));
+        Some(report.with_faults(|flow| self.faults(lab.net(), &ledger.clients_except(flow.client))))
     }
 
     /// The state of a node's work, if it has had any: its oldest unfinished work, or else a kind that could not be served now.
-    pub(crate) fn client_state(&self, client: NodeId, world: &World<L::Protocol>) -> Option<ClientState> {
-        let now_us = world.time_us();
+    pub(crate) fn client_state(&self, client: NodeId, lab: &dyn LabChecks) -> Option<ClientState> {
+        let now_us = lab.net().time_us();
         let ledger = self.ledger_at(now_us);
-        let find_cause = |flow| self.sources.find_cause(flow, Extent::Failures, world);
+        let find_cause = |flow| self.causes.find(flow, Extent::Failures, lab);
         let oldest = ledger.waiting(client).next();
         let flow = match oldest {
             Some((_, kind, _)) => ClientFlow { client, kind },
@@ -252,32 +113,32 @@ impl<L: Lab> Checks<L> {
         };
 
         // Without a fault, a cause only explains trouble that there is.
-        let has_trouble = || self.service(world).is_some_and(|service| !service.is_normal());
+        let has_trouble = || self.service(lab).is_some_and(|service| !service.is_normal());
         let cause = find_cause(flow).filter(|cause| !matches!(cause, Cause::Other(_)) || has_trouble());
         let is_long = |waited_us: &u64| *waited_us > ledger.window(now_us).length_us() / 2;
         let waited_us = oldest.map(|(.., began_us)| now_us - began_us).filter(is_long);
-        let faults = self.faults(world, &ledger.clients_except(client));
+        let faults = self.faults(lab.net(), &ledger.clients_except(client));
         Some(ClientState { kind: flow.kind, waited_us, cause, faults })
     }
 
     /// The present faults, except those of `bystanders` and of unused links.
-    pub(crate) fn faults(&self, world: &World<L::Protocol>, bystanders: &[NodeId]) -> Faults {
-        let disk = |node| self.sources.check_disk(node, world);
-        let health = Health::new(world.net(), &disk).allowing(self.distances());
-        self.traffic.faults(health, world.net(), bystanders).with_far(self.distances().farthest(world.net()))
+    pub(crate) fn faults(&self, net: &Net, bystanders: &[NodeId]) -> Faults {
+        let disk = |node| self.causes.check_disk(node, net);
+        let health = Health::new(net, &disk).allowing(self.distances());
+        self.traffic.faults(health, net, bystanders).with_far(self.distances().farthest(net))
     }
 
     /// The number of acknowledged writes that are lost, if the lab stores data.
-    pub fn lost_writes(&self, world: &World<L::Protocol>) -> Option<u64> {
-        L::Clients::STORES_DATA.then(|| self.sources.model.lost_writes(world, self.oracle()))
+    pub fn lost_writes(&self, lab: &dyn LabChecks) -> Option<u64> {
+        self.clients.stores_data.then(|| lab.lost_writes())
     }
 
     /// The values of [`Entry::metrics`](crate::Entry::metrics) at a time that is not before the latest step.
-    pub fn metrics(&self, world: &World<L::Protocol>, now_us: u64) -> Vec<u64> {
+    pub fn metrics(&self, lab: &dyn LabChecks, now_us: u64) -> Vec<u64> {
         let ledger = self.ledger_at(now_us);
-        let mut values = L::metrics(self.oracle(), &ledger, now_us);
-        if L::Clients::HAS_WORKLOAD {
-            values.extend(ledger.totals().values().into_iter().chain(self.lost_writes(world)));
+        let mut values = lab.metrics(&ledger, now_us);
+        if self.clients.has_workload {
+            values.extend(ledger.totals().values().into_iter().chain(self.lost_writes(lab)));
         }
         values
     }
@@ -291,12 +152,57 @@ impl<L: Lab> Checks<L> {
         }
         ledger
     }
+}
 
-    /// Most commands of a sweep are on links, and take a short path unless they lose a message.
+/// Following a run.
+impl Checks {
+    /// Observes the step that the lab has just executed.
     #[inline]
-    fn observe_command(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
-        let Event::Command(command) = &record.event else { return };
-        self.judge.before_command(&mut self.ledger, At::of(record));
+    pub fn observe(&mut self, lab: &mut dyn LabChecks) -> StepSummary {
+        let step = lab.observe_oracle();
+        if step.kind == StepKind::Command {
+            self.observe_command(step, lab);
+            return step;
+        }
+        if !self.keeps_ledger {
+            return step;
+        }
+
+        if self.ledger.keeps_history && step.has_outcomes {
+            self.observe_traffic(lab);
+        }
+        let previous_us = self.ledger.advance(step.at.time_us);
+        let is_io = matches!(step.kind, StepKind::Deliver | StepKind::Synced);
+        let io_wait_us = if is_io { step.at.time_us - previous_us } else { 0 };
+        self.judge.before_event(&mut self.ledger, step.at, io_wait_us, &self.causes.of_outage(lab));
+        lab.observe_clients(&mut self.ledger);
+
+        if step.kind == StepKind::Synced && !self.causes.backlogs.is_empty() {
+            self.observe_backlogs(None, lab.net());
+        }
+        self.judge.after_step(&mut self.ledger, step.at, step.is_idle, &self.causes.of_outage(lab));
+        step
+    }
+
+    /// Enters a step in the ledger, without the oracle, and without judging the service.
+    pub(crate) fn observe_for_probe(&mut self, lab: &mut dyn LabChecks) {
+        self.ledger.keeps_history = false;
+        self.ledger.advance(lab.net().time_us());
+        lab.observe_clients(&mut self.ledger);
+    }
+
+    #[inline(never)]
+    fn observe_command(&mut self, step: StepSummary, lab: &mut dyn LabChecks) {
+        let AnyEvent::Command(command) = lab.cluster().record().event() else { return };
+        if self.ledger.keeps_history {
+            self.observe_for_displays(&command, step.at, lab);
+        }
+        if !self.keeps_ledger {
+            return;
+        }
+
+        self.ledger.advance(step.at.time_us);
+        self.judge.before_command(&mut self.ledger, step.at);
         if matches!(
             command,
             Command::Link { .. }
@@ -305,9 +211,10 @@ impl<L: Lab> Checks<L> {
                 | Command::Manual(_)
                 | Command::HealAll
         ) {
-            self.sources.delayed_until_us = Some(record.time_us);
+            self.causes.delayed_until_us = Some(step.at.time_us);
         }
 
+        // Most commands of a sweep are on links, and take a short path unless they lose a message.
         let is_on_links = matches!(
             command,
             Command::Cut { .. }
@@ -316,109 +223,90 @@ impl<L: Lab> Checks<L> {
                 | Command::HealAll
                 | Command::Link { .. }
         );
-        if is_on_links && record.outcomes.is_empty() && self.sources.distances.role() == CommandRole::Own {
+        if is_on_links && !step.has_outcomes && self.distances().role() == CommandRole::Own {
             self.ledger.disturb();
         } else {
-            self.observe_other_command(record, world);
+            self.observe_other_command(&command, lab);
         }
+
+        match command {
+            Command::Disk { node, .. } => self.observe_backlogs(Some(node), lab.net()),
+            _ if self.causes.backlogs.is_empty() => {}
+            _ => self.observe_backlogs(None, lab.net()),
+        }
+        self.judge.after_step(&mut self.ledger, step.at, step.is_idle, &self.causes.of_outage(lab));
     }
 
     /// A command that can begin or end work.
-    fn observe_other_command(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
-        let Event::Command(command) = &record.event else { return };
-        let sources = &mut self.sources;
+    fn observe_other_command(&mut self, command: &Command<()>, lab: &mut dyn LabChecks) {
         let ledger = &mut self.ledger;
         let wanted = |ledger: &ClientLedger| ledger.totals().ended() + ledger.totals().waiting;
         let wanted_before = wanted(ledger);
 
-        sources.model.observe(record, world, &sources.oracle, ledger);
+        lab.observe_clients(ledger);
         match *command {
-            Command::Crash(node) if !L::Clients::SURVIVES_CRASH => ledger.abandon(node),
+            Command::Crash(node) if !self.clients.survives_crash => ledger.abandon(node),
             Command::RemoveNode(node) => ledger.abandon(node),
-            Command::Disk { .. } => sources.has_backlog = true,
             _ => {}
         }
 
-        if matches!(command, Command::Set { .. } | Command::Request { .. }) || sources.distances.role().is_implied() {
-            ledger.set_limits(sources.limits(world));
+        let is_request = matches!(command, Command::Request { .. });
+        if is_request || matches!(command, Command::Set { .. }) || self.causes.distances.role().is_implied() {
+            ledger.set_limits(self.causes.limits(lab));
         }
-        if !matches!(command, Command::Request { .. }) || wanted(ledger) == wanted_before {
+        if !is_request || wanted(ledger) == wanted_before {
             ledger.disturb();
         }
     }
 
-    #[inline(never)]
-    fn observe_for_displays(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
-        if let Event::Command(command) = &record.event {
-            Rc::make_mut(&mut self.sources.distances).observe(command, world.net());
-        }
-        if let Event::Command(Command::Set { key, value }) = record.event {
+    fn observe_for_displays(&mut self, command: &Command<()>, at: At, lab: &dyn LabChecks) {
+        Rc::make_mut(&mut self.causes.distances).observe(command, lab.net());
+        if let Command::Set { key, value } = *command {
             self.display.set(key, value);
         }
-        if matches!(record.event, Event::Command(Command::Set { .. } | Command::Manual(_))) {
-            self.ledger.restart_window(record.time_us);
+        if matches!(command, Command::Set { .. } | Command::Manual(_)) {
+            self.ledger.restart_window(at.time_us);
         }
+        if self.keeps_ledger {
+            self.observe_traffic(lab);
+        }
+    }
 
-        if !self.keeps_ledger {
+    /// Notes the links on which a fault may have hit a message.
+    #[inline(never)]
+    fn observe_traffic(&mut self, lab: &dyn LabChecks) {
+        let may_be_delayed = self.causes.delayed_until_us.is_some();
+        if !may_be_delayed && !lab.outcome_kinds().has_losses {
             return;
         }
-        for outcome in &record.outcomes {
+
+        for outcome in lab.cluster().record().outcomes() {
             match outcome {
-                Outcome::Lost { id, .. } => self.traffic.record(id.from, id.to),
-                Outcome::Sent { id, .. } if self.sources.delayed_until_us.is_some() => {
-                    self.traffic.record(id.from, id.to)
-                }
+                AnyOutcome::Lost { id, .. } => self.traffic.record(id.from, id.to),
+                AnyOutcome::Sent { id, .. } if may_be_delayed => self.traffic.record(id.from, id.to),
                 _ => {}
             }
         }
     }
 
     #[cold]
-    fn observe_backlogs(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
-        if self.sources.backlogs.observe(record, world) {
-            self.sources.has_backlog = world.node_ids().any(|node| self.sources.backlogs.contains(node));
+    fn observe_backlogs(&mut self, changed: Option<NodeId>, net: &Net) {
+        if self.causes.backlogs.update(changed, net) {
             self.ledger.disturb();
         }
     }
 }
 
-impl<L: Lab> Observer<L::Protocol> for Checks<L> {
-    #[inline]
-    fn observe(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
-        self.sources.oracle.observe(record, world);
-        if self.ledger.keeps_history {
-            self.observe_for_displays(record, world);
-        }
-        if !self.keeps_ledger {
-            return;
-        }
-
-        let at = At::of(record);
-        let previous_us = self.ledger.advance(at.time_us);
-        if matches!(record.event, Event::Command(_)) {
-            self.observe_command(record, world);
-        } else {
-            let is_io = matches!(record.event, Event::Deliver { .. } | Event::Synced(_));
-            let io_wait_us = if is_io { at.time_us - previous_us } else { 0 };
-            self.judge.before_event(&mut self.ledger, at, io_wait_us, &self.sources.outage_cause(world));
-            self.sources.model.observe(record, world, &self.sources.oracle, &mut self.ledger);
-        }
-
-        if self.sources.has_backlog && matches!(record.event, Event::Command(_) | Event::Synced(_)) {
-            self.observe_backlogs(record, world);
-        }
-        self.judge.after_step(&mut self.ledger, at, world.queue_len() == 0, &self.sources.outage_cause(world));
-    }
-
-    fn extra_work(&self) -> u64 {
-        self.oracle().extra_work()
-    }
-}
-
 /// For sweeps, which look only for violations. [`Checks::service`] has the full verdict on `clients-served`.
-impl<L: Lab> Oracle<L::Protocol> for Checks<L> {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        let mut verdicts = self.oracle().verdicts(now_us);
+impl Checks {
+    /// Whether the oracle or the judge has found a violation.
+    #[inline]
+    pub(crate) fn violated(&self, lab: &dyn LabChecks) -> bool {
+        lab.violated() || self.judge.miss().is_some()
+    }
+
+    pub(crate) fn verdicts(&self, lab: &dyn LabChecks) -> Vec<Verdict> {
+        let mut verdicts = lab.verdicts(lab.net().time_us());
         if let Some(miss) = self.judge.miss() {
             let evidence = Some(miss.evidence(&self.names));
             verdicts.push(Verdict {
@@ -431,14 +319,14 @@ impl<L: Lab> Oracle<L::Protocol> for Checks<L> {
         verdicts
     }
 
-    #[inline]
-    fn violated(&self) -> bool {
-        self.oracle().violated() || self.judge.miss().is_some()
+    /// Judges the service at the end of a run, which may be later than its last step.
+    pub(crate) fn finish(&mut self, lab: &dyn LabChecks) {
+        let at = now(lab.net());
+        self.ledger.advance(at.time_us);
+        self.judge.review(&mut self.ledger, at, &self.causes.of_outage(lab));
     }
+}
 
-    fn finish(&mut self, world: &World<L::Protocol>) {
-        self.ledger.advance(world.time_us());
-        let at = At { step: world.step_count(), time_us: world.time_us() };
-        self.judge.review(&mut self.ledger, at, &self.sources.outage_cause(world));
-    }
+const fn now(net: &Net) -> At {
+    At { step: net.step_count(), time_us: net.time_us() }
 }

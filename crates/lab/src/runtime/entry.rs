@@ -5,8 +5,8 @@ use serde_json::Value;
 use sim::{Protocol, Stamped};
 
 use crate::clients::{self, ServiceLimits};
-use crate::commands::ops::{self, OpInfo};
-use crate::definition::{ClientModel, Lab, RunConfig, Setup};
+use crate::commands::ops::OpInfo;
+use crate::definition::{ClientModel, Lab, RunConfig};
 use crate::info::LabInfo;
 use crate::input::error::InputError;
 use crate::input::names::Names;
@@ -14,7 +14,8 @@ use crate::input::names::Names;
 use crate::runtime::erased::scopes::Scopes;
 #[cfg(not(target_family = "wasm"))]
 use crate::runtime::erased::sweeps::{self, SeedOptions, SweepOutcome};
-use crate::runtime::erased::{self, Opened};
+use crate::runtime::erased::{self, Opened, operations};
+use crate::runtime::typed::{AnyOp, MakeSetup, make_setup};
 
 /// Opens a run from its configuration, seed and commands.
 pub type Open = fn(RunConfig<'_>, u64, &[Stamped<Value>]) -> Result<Opened, InputError>;
@@ -45,7 +46,7 @@ pub struct Entry {
     pub off_in_searches: fn(RunConfig<'_>) -> Option<&'static str>,
     /// Returns the inputs for a seed's fault plan.
     pub workload: Workload,
-    /// [`Setup::service_limits`].
+    /// [`Setup::service_limits`](crate::definition::Setup::service_limits).
     pub service_limits: fn(RunConfig<'_>) -> ServiceLimits,
     /// The number of [`clients::METRICS`] that the lab has.
     pub client_metrics: usize,
@@ -65,25 +66,27 @@ impl Entry {
     pub const fn of<L: Lab>(info: &'static LabInfo) -> Self {
         Self {
             info,
-            open: erased::open::<L>,
-            names: |run_config| Setup::<L>::of(run_config).names.into(),
+            open: |run, seed, commands| erased::open(make_setup::<L>, run, seed, commands),
+            names: |run| names(make_setup::<L>, run),
             read_system: None,
-            check_op: |op, names, known| ops::read::<<L::Protocol as Protocol>::Op>(op, names, known).map(|_| ()),
+            check_op: |op, names, known| {
+                operations::check_op(op, names, known, AnyOp::parse::<<L::Protocol as Protocol>::Op>)
+            },
             #[cfg(not(target_family = "wasm"))]
-            fault_model: |run_config| Setup::<L>::of(run_config).fault_model,
+            fault_model: |run| fault_model(make_setup::<L>, run),
             is_sound: L::is_sound,
             off_in_searches: |_| None,
-            workload: erased::workload::<L>,
-            service_limits: |run_config| Setup::<L>::of(run_config).service_limits(),
+            workload: |run, seed| operations::workload(make_setup::<L>, run, seed),
+            service_limits: |run| service_limits(make_setup::<L>, run),
             client_metrics: match (L::Clients::HAS_WORKLOAD, L::Clients::STORES_DATA) {
                 (false, _) => 0,
                 (true, false) => clients::METRICS.len() - 1,
                 (true, true) => clients::METRICS.len(),
             },
             #[cfg(not(target_family = "wasm"))]
-            planned_ops: sweeps::planned_ops::<L>,
+            planned_ops: |run| sweeps::planned_ops(make_setup::<L>, run),
             #[cfg(not(target_family = "wasm"))]
-            sweep_seed: sweeps::seed::<L>,
+            sweep_seed: |run, seed, options| sweeps::seed(make_setup::<L>, run, seed, options),
             #[cfg(not(target_family = "wasm"))]
             scopes: None,
         }
@@ -100,4 +103,17 @@ impl Entry {
     pub fn metrics(&self) -> Vec<&'static str> {
         [self.info.metrics, &clients::METRICS[..self.client_metrics]].concat()
     }
+}
+
+fn names(make_setup: MakeSetup, run: RunConfig<'_>) -> Names {
+    make_setup(run).names().clone().into()
+}
+
+#[cfg(not(target_family = "wasm"))]
+fn fault_model(make_setup: MakeSetup, run: RunConfig<'_>) -> FaultModel {
+    make_setup(run).fault_model().clone()
+}
+
+fn service_limits(make_setup: MakeSetup, run: RunConfig<'_>) -> ServiceLimits {
+    make_setup(run).limits()
 }

@@ -5,6 +5,7 @@
 
 pub(crate) mod adherence;
 pub mod bands;
+mod causes;
 pub mod checks;
 pub mod entry;
 pub mod erased;
@@ -13,4 +14,5 @@ pub mod probe;
 pub mod state;
 pub mod summary;
 pub mod trace;
+pub mod typed;
 pub mod violation;

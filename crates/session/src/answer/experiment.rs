@@ -18,8 +18,8 @@ const STEPS_MAX: u64 = 400_000;
 /// A comparison in progress.
 pub struct Experiment {
     latest: LatestMove,
-    real: Box<dyn Fork>,
-    twin: Box<dyn Fork>,
+    real: Fork,
+    twin: Fork,
     /// A second on screen, in simulated µs.
     second_us: u64,
     before: Option<Facts>,
@@ -60,8 +60,8 @@ impl Experiment {
         }
 
         let time_us = self.sample_time_us(self.samples.len() as u64);
-        let has_arrived = advance(&mut *self.real, time_us, &mut budget, &mut self.work)
-            && advance(&mut *self.twin, time_us, &mut budget, &mut self.work);
+        let has_arrived = advance(&mut self.real, time_us, &mut budget, &mut self.work)
+            && advance(&mut self.twin, time_us, &mut budget, &mut self.work);
         let is_exhausted = self.work >= STEPS_MAX;
         if has_arrived && !is_exhausted {
             self.samples.push(Sample { real: self.real.facts(names), twin: self.twin.facts(names) });
@@ -115,13 +115,13 @@ impl Session {
     pub fn facts_ahead(&self, time_us: u64) -> Facts {
         let mut copy = self.core().copy_before(self.applied(), self.command_times_us().len());
         let mut budget = STEPS_MAX / 2;
-        advance(&mut *copy, time_us, &mut budget, &mut 0);
+        advance(&mut copy, time_us, &mut budget, &mut 0);
         copy.facts(self.vocabulary())
     }
 }
 
 /// Advances a copy toward a time, and returns whether it got there before the budget ran out.
-fn advance(copy: &mut dyn Fork, time_us: u64, budget: &mut u64, work: &mut u64) -> bool {
+fn advance(copy: &mut Fork, time_us: u64, budget: &mut u64, work: &mut u64) -> bool {
     while *budget > 0 {
         let extra_before = copy.extra_work();
         if !copy.step_until(time_us) {

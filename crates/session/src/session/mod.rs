@@ -83,7 +83,7 @@ pub struct Session {
     /// The periods of the pauses that end by themselves, in µs.
     timed_pauses_us: Vec<std::ops::Range<u64>>,
     command_strip: RefCell<Option<strip::CommandStrip>>,
-    core: Box<dyn Core>,
+    core: Core,
 }
 
 impl Run {
@@ -169,8 +169,8 @@ impl Session {
     }
 
     /// The simulation.
-    pub(crate) fn core(&self) -> &dyn Core {
-        &*self.core
+    pub(crate) fn core(&self) -> &Core {
+        &self.core
     }
 
     /// The steps of this branch's commands, in order.

@@ -139,7 +139,7 @@ impl Session {
     }
 
     /// Copies the run from before a move. The copy lacks that move and newer ones, and has all older commands.
-    pub(crate) fn copy_without(&self, latest: &LatestMove) -> Box<dyn Fork> {
+    pub(crate) fn copy_without(&self, latest: &LatestMove) -> Fork {
         let start = latest.commands.start;
         if latest.older_end > latest.commands.end {
             let mut run = Run { end: None, ..self.run() };

@@ -1,67 +1,62 @@
 //! Finds the steps of a run that another configuration would have executed differently.
 
-use std::collections::VecDeque;
 use std::ops::RangeInclusive;
-use std::rc::Rc;
 
-use super::{RecordCache, Timeline};
+use super::{RecordOf, TimelineOf};
 use crate::command::Command;
-use crate::driver::Driver;
-use crate::protocol::Protocol;
-use crate::world::record::{Observer, Record};
+use crate::simulation::{Replay, Seekable, Simulation};
 
-impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
-    /// Executes each of `steps` again, from the same state but under `config`. Returns the new records of the steps that
-    /// then have other effects, or leave their node in another state.
+impl<S: Seekable> TimelineOf<S> {
+    /// Executes each of `steps` again, from the same state but under another configuration. Returns the new records of the
+    /// steps that then have other effects, or leave their node in another state.
     ///
-    /// `config` replaces the configuration at time 0, and the run's commands change it in the same way. Steps that have not
-    /// been simulated are skipped. The protocol's handlers must accept the states that the run's own configuration leads to.
+    /// `configured` is this run before its first boot, under that configuration. The run's commands change both
+    /// configurations in the same way. Steps that have not been simulated are skipped. The protocol's handlers must accept
+    /// the states that the run's own configuration leads to.
     #[must_use]
-    pub fn counterfactuals(&self, mut config: P::Config, steps: RangeInclusive<u64>) -> Vec<Rc<Record<P>>> {
+    pub fn differing_steps(&self, mut configured: S::Replay, steps: RangeInclusive<u64>) -> Vec<RecordOf<S>> {
         let branch = self.current_branch();
+        let commands = &branch.commands;
         let first = *steps.start();
         let last = branch.explored_step.min(*steps.end());
-        let cache = || RecordCache { from: first, records: VecDeque::new() };
-        let mut found = Vec::new();
 
-        let booted = &branch.keyframes[0].world;
-        if first <= booted.step_count() {
-            let other = Driver::new(booted.seed(), config.clone(), booted.cluster().clone(), cache());
-            for record in other.observer.records {
-                if let Some(boot) = self.boots.get(record.step).filter(|boot| boot.step <= last)
-                    && booted.step_fingerprint(boot) != other.world.step_fingerprint(&record)
-                {
-                    found.push(record);
-                }
-            }
+        let keyframe = branch.keyframe(|keyframe| keyframe.step < first);
+        let mut actual = keyframe.run.replay();
+        if first <= keyframe.step {
+            // No keyframe precedes the boots.
+            let booted = std::mem::replace(&mut actual, configured.clone());
+            actual.take_config(&booted);
         }
+        while actual.net().step_count() + 1 < first.min(last) && actual.step(commands, u64::MAX) {}
 
-        let position = branch.keyframes.partition_point(|keyframe| keyframe.world.step_count() < first);
-        let keyframe = &branch.keyframes[position.saturating_sub(1)];
-        let mut actual = Driver::resume(keyframe.world.clone(), cache(), keyframe.applied());
-        while actual.world.step_count() + 1 < first.min(last) && actual.step(&branch.commands, u64::MAX) {}
-
-        let mut cluster = booted.cluster().clone();
-        for stamped in &branch.commands[..actual.applied()] {
+        let mut cluster = self.initial_net().cluster().clone();
+        for stamped in &commands[..actual.applied()] {
             if let Command::Set { key, value } = stamped.command
                 && !cluster.set(key, value)
             {
-                P::set(&mut config, &mut cluster.link, key, value);
+                configured.set_config(key, value, &mut cluster.link);
             }
         }
 
-        // The two worlds stay equal until a step differs, so only such a step needs a new copy.
-        let mut other = Driver::resume(actual.world.with_config(config), cache(), actual.applied());
-        while actual.world.step_count() < last && actual.step(&branch.commands, u64::MAX) {
-            other.step(&branch.commands, u64::MAX);
-            if let Some(record) = actual.observer.records.pop_back()
-                && let Some(other_record) = other.observer.records.pop_back()
-                && actual.world.step_fingerprint(&record) != other.world.step_fingerprint(&other_record)
+        // The two runs stay equal until a step differs, so only such a step needs a new copy.
+        let mut other = copy_with_config(&actual, &configured);
+        let mut found = Vec::new();
+        while actual.net().step_count() < last && actual.step(commands, u64::MAX) {
+            let has_stepped = other.step(commands, u64::MAX);
+            if has_stepped
+                && actual.net().step_count() >= first
+                && actual.step_fingerprint() != other.step_fingerprint()
             {
-                found.push(other_record);
-                other.world = actual.world.with_config(other.world.config().clone());
+                found.push(other.latest_record());
+                other = copy_with_config(&actual, &other);
             }
         }
         found
     }
+}
+
+fn copy_with_config<R: Replay>(run: &R, configured: &R) -> R {
+    let mut copy = run.clone();
+    copy.take_config(configured);
+    copy
 }

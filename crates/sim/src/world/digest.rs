@@ -1,7 +1,7 @@
 //! The digest: a rolling hash of what happened in each step.
 //!
 //! It covers times, kinds of event, nodes, message ids and [names](Named). It never reads a protocol's own types through
-//! `Hash`, so a new field or a reordered enum changes no digest. Any change to this file needs a new engine version.
+//! `Hash`, so a new field or a reordered enum changes no digest. Any change to the hashed words needs a new engine version.
 
 use std::hash::Hasher;
 
@@ -51,7 +51,8 @@ fn event_word<P: Protocol>(event: &Event<P>) -> u64 {
         Event::Timer { node, timer } => tagged(3, node.0.into()) ^ timer.digest_word(),
         Event::Synced(node) => tagged(4, node.0.into()),
         Event::Boot(node) => tagged(5, node.0.into()),
-        Event::Command(command) => command_word(command),
+        Event::Command(Command::Request { node, op }) => request_word(*node, op.digest_word()),
+        Event::Command(command) => command_word(&command.without_op()),
     }
 }
 
@@ -80,15 +81,27 @@ fn write_word<P: Protocol>(write: &Write<P>) -> u64 {
     }
 }
 
-/// A command's name and targets. Its amounts, such as a link's latency, show in the steps that follow.
-#[inline(never)]
-fn command_word<Op: Named>(command: &Command<Op>) -> u64 {
+/// Begins the hash of a command with its name and its node.
+fn command_hasher(command: &Command<()>) -> StableHasher {
     let mut hasher = StableHasher::new(name_word(command.name()));
+    hasher.write_u64(command.node().map_or(u64::MAX, |node| node.0.into()));
+    hasher
+}
+
+#[inline(never)]
+fn request_word(node: NodeId, op_word: u64) -> u64 {
+    let mut hasher = command_hasher(&Command::Request { node, op: () });
+    hasher.write_u64(op_word);
+    hasher.finish()
+}
+
+/// The name and targets of a command other than a request. Its amounts, such as a link's latency, show in the steps that follow.
+#[inline(never)]
+fn command_word(command: &Command<()>) -> u64 {
+    let mut hasher = command_hasher(command);
     let mut add = |word: u64| hasher.write_u64(word);
-    add(command.node().map_or(u64::MAX, |node| node.0.into()));
 
     match command {
-        Command::Request { op, .. } => add(op.digest_word()),
         Command::Cut { from, to, both }
         | Command::Heal { from, to, both }
         | Command::Link { from, to, both, .. }

@@ -2,14 +2,14 @@
 //!
 //! The inlining attributes follow the policy that is described in `step.rs`.
 
-use crate::disk::{NewWrite, ScheduledSync, Write};
+use crate::disk::Write;
 use crate::network::{LossReason, MessageId, NodeId};
 use crate::protocol::{Effect, Protocol};
-use crate::queue::EntryKind;
 use crate::world::record::{FlightSlot, Outcome};
 
 use super::links::Transmission;
-use super::{Deferred, DurableEffect, Node, TimerSlot, World};
+use super::timers::Placement;
+use super::{Deferred, DurableEffect, World};
 
 impl<P: Protocol> World<P> {
     /// Applies the effects that a handler has emitted, in order.
@@ -44,17 +44,8 @@ impl<P: Protocol> World<P> {
 
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn issue_write(&mut self, node: NodeId, write: Write<P>) {
-        let net = &mut self.net;
-        let new_write = NewWrite {
-            write: write.clone(),
-            transfer_us: P::transfer_us(&write, &self.config),
-            sequence: net.queue.next_sequence(),
-            cause: net.step,
-        };
-        let drive = &mut self.nodes[node.index()].drive;
-        let due_us = drive.issue(new_write, net.time_us, net.seed, node, net.cluster.disk_sync_us);
-
-        self.schedule_sync(node);
+        let due_us = self.net.issue_write(node, P::transfer_us(&write, &self.config));
+        self.nodes[node.index()].unsynced.0.push_back(write.clone());
         self.outcomes.push(Outcome::Wrote { write, due_us });
     }
 
@@ -65,46 +56,40 @@ impl<P: Protocol> World<P> {
     }
 
     fn cancel_timer(&mut self, node: NodeId, timer: P::Timer) {
-        let node = &mut self.nodes[node.index()];
-        node.timers.retain(|slot| slot.timer != timer);
+        if let Some(position) = self.nodes[node.index()].timer_position(timer) {
+            self.nodes[node.index()].timers.remove(position);
+            self.net.cancel_timer(node, position);
+        }
+
         if P::waits_for_disk(timer) {
-            node.deferred.retain(
-                |deferred| !matches!(deferred.effect, DurableEffect::Timer { timer: other, .. } if other == timer),
-            );
+            let deferred = &mut self.nodes[node.index()].deferred.0;
+            for _ in 0..deferred.len() {
+                if let Some(oldest) = deferred.pop_front()
+                    && !matches!(oldest.effect, DurableEffect::Timer { timer: other, .. } if other == timer)
+                {
+                    deferred.push_back(oldest);
+                }
+            }
         }
     }
 
     /// Applies an effect now if all of the node's writes are synced, and defers it otherwise.
     #[inline(never)]
     fn when_durable(&mut self, node: NodeId, effect: DurableEffect<P>) {
-        let Node { drive, deferred, .. } = &mut self.nodes[node.index()];
-        match drive.last_unsynced() {
+        match self.net.machines[node.index()].drive.last_unsynced() {
             Some(write_number) => {
-                deferred.push_back(Deferred { write_number, cause: self.net.step, effect });
+                self.nodes[node.index()].deferred.0.push_back(Deferred { write_number, cause: self.net.step, effect });
                 self.outcomes.push(Outcome::Waiting);
             }
             None => self.apply_durable(node, effect, self.net.step),
         }
     }
 
-    /// Schedules the sync of the write in progress, if any. Other sync entries of this node become stale.
-    pub(super) fn schedule_sync(&mut self, node: NodeId) {
-        let scheduled = &mut self.net.machines[node.index()].sync_sequence;
-        match self.nodes[node.index()].drive.next_sync() {
-            Some(ScheduledSync { due_us, sequence }) if sequence != *scheduled => {
-                *scheduled = sequence;
-                self.net.queue.push(due_us, sequence, EntryKind::Sync(node));
-            }
-            Some(_) => {}
-            None => *scheduled = 0,
-        }
-    }
-
     /// Applies the deferred effects whose writes are now synced. Callers skip a paused process until it resumes.
     pub(super) fn release_deferred(&mut self, node: NodeId) {
-        let synced = self.nodes[node.index()].drive.last_synced();
+        let synced = self.net.machines[node.index()].drive.last_synced();
         while let Some(deferred) =
-            self.nodes[node.index()].deferred.pop_front_if(|deferred| deferred.write_number <= synced)
+            self.nodes[node.index()].deferred.0.pop_front_if(|deferred| deferred.write_number <= synced)
         {
             // The cause is the step that emitted the effect, not the sync.
             self.apply_durable(node, deferred.effect, deferred.cause);
@@ -127,42 +112,15 @@ impl<P: Protocol> World<P> {
     /// Starts or reschedules a timer, and returns its deadline in true time.
     #[inline(never)]
     pub(super) fn set_timer(&mut self, node: NodeId, timer: P::Timer, after_us: u64) -> u64 {
-        let sequence = self.net.queue.next_sequence();
-        let now_us = self.net.time_us;
-        let clock = &self.net.machines[node.index()].clock;
-        let due_monotonic_us = clock.monotonic_us(now_us).saturating_add(after_us);
-        let due_us = clock.true_time_of(due_monotonic_us, now_us);
-
-        let mut new_slot = TimerSlot {
-            timer,
-            sequence,
-            queued_sequence: sequence,
-            queued_us: due_us,
-            due_monotonic_us,
-            set_us: now_us,
-            due_us,
-            cause: self.net.step,
-        };
-
-        let timers = &mut self.nodes[node.index()].timers;
-        if self.net.manual && !new_slot.is_immediate() {
-            new_slot.hold(&mut self.net.queue);
-            timers.retain(|slot| slot.timer != timer);
-            timers.push(new_slot);
-            return due_us;
-        }
-
-        match timers.iter_mut().find(|slot| slot.timer == timer) {
-            // The existing queue entry is due no later than the new deadline, so it can stay. It is requeued when it
-            // reaches the front.
-            Some(slot) if slot.queued_us <= due_us => {
-                *slot = TimerSlot { queued_sequence: slot.queued_sequence, queued_us: slot.queued_us, ..new_slot };
-                return due_us;
+        let position = self.nodes[node.index()].timer_position(timer);
+        let (due_us, placement) = self.net.set_timer(node, position, after_us);
+        if placement == Placement::Last {
+            let timers = &mut self.nodes[node.index()].timers;
+            if let Some(position) = position {
+                timers.remove(position);
             }
-            Some(slot) => *slot = new_slot,
-            None => timers.push(new_slot),
+            timers.push(timer);
         }
-        self.net.queue.push(due_us, sequence, EntryKind::Timer(node));
         due_us
     }
 
@@ -191,6 +149,7 @@ impl<P: Protocol> World<P> {
     }
 
     /// Puts a message in flight that leaves its sender at `departure_us`.
+    #[inline(never)]
     pub(super) fn depart(&mut self, id: MessageId, msg: P::Msg, cause: u64, departure_us: u64) {
         self.add_flight(id, msg, cause, self.net.arrival_us(id, departure_us));
     }
@@ -215,8 +174,9 @@ impl<P: Protocol> World<P> {
     }
 
     /// Drops the messages in these slots and records each as lost.
-    pub(super) fn drop_messages(&mut self, slots: Vec<u32>, why: LossReason) {
-        for slot in slots {
+    #[inline(never)]
+    pub(super) fn drop_messages(&mut self, slots: &[u32], why: LossReason) {
+        for &slot in slots {
             let passed_ppm = self.net.progress_ppm(slot);
             let (id, _, msg) = self.remove_flight(slot);
             self.outcomes.push(Outcome::Lost { id, msg, why, passed_ppm });

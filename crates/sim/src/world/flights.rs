@@ -4,6 +4,7 @@ use crate::network::{Flight, MessageId, NodeId};
 use crate::queue::EntryKind;
 
 use super::Net;
+use super::record::FlightSlot;
 
 /// Message lookups.
 impl Net {
@@ -27,6 +28,13 @@ impl Net {
     pub(super) fn all_slots(&self) -> Vec<u32> {
         let slots = (0u32..).zip(&self.flights).filter_map(|(slot, flight)| Some((flight.as_ref()?.id, slot)));
         sorted_by_id(slots.collect())
+    }
+
+    /// Returns all messages in flight, sorted by id. [`World::flight_in`](super::World::flight_in) has their payloads.
+    #[must_use]
+    pub fn flight_slots(&self) -> Vec<(FlightSlot, &Flight)> {
+        let slots = self.all_slots().into_iter();
+        slots.filter_map(|slot| Some((FlightSlot(slot), self.flights[slot as usize].as_ref()?))).collect()
     }
 
     /// Returns a message's slot, or `None` if the message is not in flight.

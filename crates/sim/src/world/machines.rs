@@ -1,4 +1,4 @@
-//! The protocol-independent state of a node, and its lifecycle: joining, crashing and resuming.
+//! The protocol-independent state of a node, and its lifecycle: joining, crashing, resuming and leaving.
 
 use crate::clock::Clock;
 use crate::network::{Link, NodeId};
@@ -6,6 +6,8 @@ use crate::protocol::{DrawCounters, RequestId};
 use crate::queue::{Entry, EntryKind};
 use crate::random::{Domain, Source};
 
+use super::drive::Drive;
+use super::timers::TimerSlot;
 use super::{NODES_MAX, Net, Presence};
 
 /// The state of a node that does not depend on the protocol.
@@ -19,6 +21,8 @@ pub(super) struct Machine {
     /// Entries that reached the front of the event queue while the process was paused. Some may not be due yet.
     pub(super) backlog: Vec<Entry>,
     pub(super) clock: Clock,
+    pub(super) timers: Vec<TimerSlot>,
+    pub(super) drive: Drive,
     /// The source of this incarnation's random draws.
     pub(super) source: Source,
     pub(super) counters: DrawCounters,
@@ -38,6 +42,8 @@ impl Machine {
             paused: false,
             backlog: Vec::new(),
             clock: Clock::default(),
+            timers: Vec::new(),
+            drive: Drive::default(),
             source: random_source(seed, node, 0),
             counters: Vec::new(),
             sync_sequence: 0,
@@ -73,6 +79,7 @@ impl Net {
         machine.up = false;
         machine.paused = false;
         machine.counters.clear();
+        machine.timers.clear();
         machine.sync_sequence = 0;
         machine.incarnation += 1;
         machine.source = random_source(self.seed, node, machine.incarnation);
@@ -120,6 +127,21 @@ impl Net {
         }
         self.reset_links_of(node);
         true
+    }
+
+    /// Removes a machine that is down for good, and returns the slots of the messages that were on its links.
+    pub(super) fn remove_machine(&mut self, node: NodeId) -> Vec<u32> {
+        let mut dropped = Vec::new();
+        for other in self.node_ids().collect::<Vec<_>>() {
+            for (from, to) in self.directions(node, other, other != node) {
+                dropped.append(&mut self.cut(from, to));
+            }
+        }
+
+        let machine = &mut self.machines[node.index()];
+        machine.presence = Presence::Removed;
+        machine.drive = Drive::default();
+        dropped
     }
 
     /// Makes room for `count` node ids. The new machines are absent, and their links are down.

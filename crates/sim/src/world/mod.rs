@@ -5,6 +5,7 @@
 
 mod commands;
 mod digest;
+mod drive;
 mod effects;
 mod flights;
 mod links;
@@ -13,22 +14,25 @@ mod machines;
 mod manual;
 mod net;
 pub mod record;
+mod schedule;
 mod step;
 mod summaries;
+mod timers;
 
 use std::collections::VecDeque;
 use std::fmt;
 use std::hash::Hash;
 use std::ops::Deref;
 
-use crate::disk::{Disk, DiskDrive, DiskManners};
+use crate::disk::{Disk, Write};
 use crate::hash::StableHasher;
 use crate::network::{InFlight, LinkProfile, NodeId};
 use crate::params::ParamKey;
 use crate::protocol::{Effect, Protocol, RequestId};
-use crate::world::record::{Event, FlightSlot, Observer, Outcome};
+use crate::world::record::{Event, FlightSlot, Observed, Observer, Outcome, Sink};
 
-pub use net::Net;
+pub use net::{Net, NodeIds};
+pub(crate) use schedule::Due;
 
 /// The maximum cluster size, which keeps per-link state small enough for keyframes.
 pub const NODES_MAX: u32 = 512;
@@ -99,28 +103,6 @@ pub enum Presence {
     Removed,
 }
 
-/// The simulator's state for a running timer.
-#[derive(Clone, Debug)]
-struct TimerSlot<T> {
-    timer: T,
-    /// The sequence number of the current deadline.
-    sequence: u64,
-    /// The sequence number of the timer's entry in the event queue.
-    ///
-    /// It differs from `sequence` if the timer was postponed. The old entry then stays, and is requeued when it reaches
-    /// the front. A timeout that is reset again and again therefore does not add an entry each time.
-    queued_sequence: u64,
-    /// The time of the timer's entry in the event queue, in µs.
-    queued_us: u64,
-    /// The deadline on the node's monotonic clock, in µs.
-    due_monotonic_us: u64,
-    set_us: u64,
-    /// The deadline in true time, in µs.
-    due_us: u64,
-    /// The step that set the timer.
-    cause: u64,
-}
-
 /// A timer that is running on a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RunningTimer<T> {
@@ -150,19 +132,55 @@ struct Deferred<P: Protocol> {
     effect: DurableEffect<P>,
 }
 
-/// The state of a node that depends on the protocol: its memory, timers, disk and deferred effects.
+/// The state of a node that depends on the protocol: its memory, timer ids, disk and deferred effects.
 #[derive(Clone, Debug)]
 struct Node<P: Protocol> {
     /// `None` while the machine is down.
     state: Option<P>,
-    timers: Vec<TimerSlot<P::Timer>>,
-    drive: DiskDrive<P>,
-    deferred: VecDeque<Deferred<P>>,
+    /// The ids of the running timers, in the order of the machine's deadlines.
+    timers: Vec<P::Timer>,
+    disk: Disk<P>,
+    /// The writes that are not durable yet, in the order of the machine's pending syncs.
+    unsynced: Fifo<Write<P>>,
+    deferred: Fifo<Deferred<P>>,
 }
 
 impl<P: Protocol> Default for Node<P> {
     fn default() -> Self {
-        Self { state: None, timers: Vec::new(), drive: DiskDrive::default(), deferred: VecDeque::new() }
+        Self {
+            state: None,
+            timers: Vec::new(),
+            disk: Disk::default(),
+            unsynced: Fifo(VecDeque::new()),
+            deferred: Fifo(VecDeque::new()),
+        }
+    }
+}
+
+impl<P: Protocol> Node<P> {
+    /// Moves the oldest unsynced write to the disk.
+    #[inline(never)]
+    fn store_oldest_write(&mut self) {
+        self.disk.apply(self.unsynced.0.pop_front().expect("a sync needs a pending write"));
+    }
+
+    /// Returns the position of a timer, if it is running.
+    fn timer_position(&self, timer: P::Timer) -> Option<usize> {
+        self.timers.iter().position(|&running| running == timer)
+    }
+}
+
+/// A queue that is usually empty. It is cloned item by item, which compiles to far less code than `VecDeque::clone`.
+#[derive(Debug)]
+struct Fifo<T>(VecDeque<T>);
+
+impl<T: Clone> Clone for Fifo<T> {
+    fn clone(&self) -> Self {
+        let mut copy = VecDeque::new();
+        for item in &self.0 {
+            copy.push_back(item.clone());
+        }
+        Self(copy)
     }
 }
 
@@ -254,29 +272,45 @@ impl<P: Protocol> World<P> {
     ///
     /// If `cluster.nodes` is 0 or above [`NODES_MAX`]. Labs validate their parameters first.
     pub fn new(seed: u64, config: P::Config, cluster: ClusterConfig, observer: &mut impl Observer<P>) -> Self {
-        assert!((1..=NODES_MAX).contains(&cluster.nodes), "expected 1 to {NODES_MAX} nodes, found {}", cluster.nodes);
+        let mut world = Self::before_boot(seed, config, cluster);
+        while let Some(node) = world.net.next_boot() {
+            world.first_boot(node, &mut Observed(observer));
+        }
+        world
+    }
 
-        let nodes = cluster.nodes;
+    /// Creates a cluster whose nodes have yet to boot.
+    pub(crate) fn before_boot(seed: u64, config: P::Config, cluster: ClusterConfig) -> Self {
         let mut world = Self {
-            net: Net::new(seed, cluster).with_topology(P::topology(&config)),
+            net: Net::new(seed, cluster, P::topology(&config)),
             config,
             step_hasher: StableHasher::new(seed),
-            nodes: (0..nodes).map(|_| Node::default()).collect(),
+            nodes: Vec::new(),
             messages: Vec::new(),
             effects: Scratch(Vec::new()),
             outcomes: Scratch(Vec::new()),
         };
-
-        for node in (0..nodes).map(NodeId) {
-            world.net.step += 1;
-            for write in P::initial_writes(node, &world.config) {
-                world.nodes[node.index()].drive.durable.apply(write.clone());
-                world.outcomes.push(Outcome::Wrote { write, due_us: 0 });
-            }
-            world.boot(node);
-            world.record_step_outlined(None, Event::Boot(node), observer);
-        }
+        world.add_missing_nodes();
         world
+    }
+
+    /// Gives each new machine its protocol state.
+    fn add_missing_nodes(&mut self) {
+        while self.nodes.len() < self.net.machine_count() {
+            self.nodes.push(Node::default());
+        }
+    }
+
+    /// Boots one of the initial nodes, as a step of its own.
+    #[cold]
+    fn first_boot(&mut self, node: NodeId, sink: &mut impl Sink<P>) {
+        self.net.step += 1;
+        for write in &P::initial_writes(node, &self.config) {
+            self.nodes[node.index()].disk.apply(write.clone());
+            self.outcomes.push(Outcome::Wrote { write: write.clone(), due_us: 0 });
+        }
+        self.boot(node);
+        self.record_step_outlined(None, Event::Boot(node), sink);
     }
 
     /// Returns the protocol's configuration.
@@ -285,11 +319,9 @@ impl<P: Protocol> World<P> {
         &self.config
     }
 
-    /// Returns a copy of this world that continues under another configuration.
-    pub(crate) fn with_config(&self, config: P::Config) -> Self {
-        let mut world = self.clone();
-        world.config = config;
-        world
+    /// Continues under another world's configuration.
+    pub(crate) fn take_config(&mut self, other: &Self) {
+        self.config = other.config.clone();
     }
 
     /// Returns the state that is independent of the protocol.
@@ -307,35 +339,35 @@ impl<P: Protocol> World<P> {
     /// Returns the durable contents of the node's disk.
     #[must_use]
     pub fn disk(&self, node: NodeId) -> &Disk<P> {
-        &self.nodes[node.index()].drive.durable
-    }
-
-    /// Returns a disk's mode, and its sync time range in µs if a command has overridden it.
-    #[must_use]
-    pub fn disk_mode(&self, node: NodeId) -> DiskManners {
-        let drive = &self.nodes[node.index()].drive;
-        (drive.mode, drive.sync_us)
-    }
-
-    /// Returns the number of a node's writes that are not yet durable.
-    #[must_use]
-    pub fn unsynced_writes(&self, node: NodeId) -> usize {
-        self.nodes[node.index()].drive.pending()
+        &self.nodes[node.index()].disk
     }
 
     /// Iterates over a node's running timers.
     pub fn timers(&self, node: NodeId) -> impl Iterator<Item = RunningTimer<P::Timer>> {
-        self.nodes[node.index()].timers.iter().map(|slot| RunningTimer {
-            timer: slot.timer,
-            set_us: slot.set_us,
-            due_us: slot.due_us,
-        })
+        let mut positions = 0..self.timer_count(node);
+        std::iter::from_fn(move || Some(self.running_timer(node, positions.next()?)))
+    }
+
+    /// Returns the id of a node's timer at a [position](Net::timer_at).
+    #[must_use]
+    pub fn timer_id(&self, node: NodeId, position: usize) -> P::Timer {
+        self.nodes[node.index()].timers[position]
+    }
+
+    fn running_timer(&self, node: NodeId, position: usize) -> RunningTimer<P::Timer> {
+        let RunningTimer { set_us, due_us, .. } = self.timer_at(node, position);
+        RunningTimer { timer: self.timer_id(node, position), set_us, due_us }
     }
 
     /// Returns all messages in flight, sorted by id.
     #[must_use]
     pub fn flights(&self) -> Vec<InFlight<'_, P::Msg>> {
-        self.all_slots().into_iter().filter_map(|slot| self.flight_in(FlightSlot(slot))).collect()
+        let mut flights = Vec::new();
+        for &(slot, flight) in &self.net.flight_slots() {
+            let msg = self.messages[slot.0 as usize].as_ref().expect("a message in flight has a payload");
+            flights.push(InFlight::new(flight, msg));
+        }
+        flights
     }
 
     /// Looks up a message that the last step sent.

@@ -1,12 +1,11 @@
 //! [`Net`], the protocol-independent part of a world, and its public queries.
 //!
 //! `Net` is not generic, so it is compiled once for all protocols. Node states and message payloads belong to the
-//! [`World`](super::World). The operations on `Net` are in the modules `machines`, `links` and `flights`.
+//! [`World`](super::World). The operations on `Net` are in the modules `machines`, `links`, `flights`, `timers`,
+//! `drive` and `schedule`.
 
 use crate::clock::Clock;
 use crate::command::Command;
-use crate::disk::DiskManners;
-use crate::manual::Manual;
 use crate::map::Map;
 use crate::network::{Flight, Link, LinkProfile, NodeId};
 use crate::params::ParamKey;
@@ -64,6 +63,29 @@ impl Clone for Net {
     }
 }
 
+/// The iterator of [`Net::node_ids`]. Labs use it in many places, and each use of a chain of adapters would be compiled anew.
+#[derive(Clone, Debug)]
+#[must_use]
+pub struct NodeIds<'a> {
+    machines: &'a [Machine],
+    next: usize,
+}
+
+impl Iterator for NodeIds<'_> {
+    type Item = NodeId;
+
+    #[inline]
+    fn next(&mut self) -> Option<NodeId> {
+        while let Some(machine) = self.machines.get(self.next) {
+            self.next += 1;
+            if machine.presence == Presence::Present {
+                return Some(NodeId(self.next as u32 - 1));
+            }
+        }
+        None
+    }
+}
+
 /// Queries.
 impl Net {
     /// Returns the seed of the run.
@@ -109,9 +131,8 @@ impl Net {
     }
 
     /// Iterates in order over the nodes that are present, whether up or down.
-    pub fn node_ids(&self) -> impl Iterator<Item = NodeId> + use<'_> {
-        let machines = (0u32..).map(NodeId).zip(&self.machines);
-        machines.filter(|(_, machine)| machine.presence == Presence::Present).map(|(id, _)| id)
+    pub fn node_ids(&self) -> NodeIds<'_> {
+        NodeIds { machines: &self.machines, next: 0 }
     }
 
     /// Returns the number of node ids, including those of removed and absent nodes.
@@ -231,17 +252,10 @@ impl Net {
 
     /// Returns whether the command would have any effect now.
     ///
-    /// `disk_mode` returns a node's disk settings, `would_set` whether a value would change a parameter, and
-    /// `would_apply_manual` whether a command of manual delivery applies.
-    /// [`World::would_change`](super::World::would_change) provides all three.
+    /// `would_set` says whether a value would change a parameter. [`World::would_change`](super::World::would_change)
+    /// provides it.
     #[must_use]
-    pub fn would_change<Op>(
-        &self,
-        command: &Command<Op>,
-        disk_mode: impl Fn(NodeId) -> DiskManners,
-        would_set: impl Fn(ParamKey, (u64, u64)) -> bool,
-        would_apply_manual: impl Fn(Manual) -> bool,
-    ) -> bool {
+    pub fn would_change(&self, command: &Command<()>, would_set: &dyn Fn(ParamKey, (u64, u64)) -> bool) -> bool {
         match command {
             Command::Request { node, .. } | Command::Crash(node) => self.is_up(*node),
             Command::Restart(node) => self.is_present(*node) && !self.is_up(*node),
@@ -276,10 +290,18 @@ impl Net {
             Command::Move { node, x, y } => {
                 self.distance_us() > 0 && self.is_present(*node) && self.place(*node) != (*x, *y)
             }
-            Command::Disk { node, mode, sync_us } => self.is_present(*node) && disk_mode(*node) != (*mode, *sync_us),
+            Command::Disk { node, mode, sync_us } => {
+                self.is_present(*node) && self.disk_mode(*node) != (*mode, *sync_us)
+            }
             Command::Set { key, value } => would_set(*key, *value),
-            Command::Manual(manual) => would_apply_manual(*manual),
+            Command::Manual(manual) => self.would_apply_manual(*manual),
         }
+    }
+
+    /// Returns the wall clock of an event's node, in µs since 1970.
+    #[inline]
+    pub(super) fn wall_us_of(&self, node: Option<NodeId>) -> Option<u64> {
+        Some(self.machines.get(node?.index())?.clock.wall_us(self.time_us))
     }
 
     pub(super) fn is_present(&self, node: NodeId) -> bool {
@@ -289,7 +311,9 @@ impl Net {
 
 /// State changes.
 impl Net {
-    pub(super) fn new(seed: u64, cluster: ClusterConfig) -> Self {
+    pub(super) fn new(seed: u64, cluster: ClusterConfig, topology: Topology) -> Self {
+        assert!((1..=NODES_MAX).contains(&cluster.nodes), "expected 1 to {NODES_MAX} nodes, found {}", cluster.nodes);
+
         let count = cluster.nodes as usize;
         let pairs = (0..count).flat_map(|from| (0..count).map(move |to| (from, to)));
 
@@ -311,10 +335,11 @@ impl Net {
             cluster,
             topology: Topology::default(),
         }
+        .with_topology(topology)
     }
 
     /// Gives the links between sites their latencies.
-    pub(super) fn with_topology(mut self, topology: Topology) -> Self {
+    fn with_topology(mut self, topology: Topology) -> Self {
         if !topology.is_empty() {
             self.topology = topology;
             (0..self.cluster.nodes).for_each(|node| self.reset_links_of(NodeId(node)));

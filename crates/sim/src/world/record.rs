@@ -131,16 +131,14 @@ pub struct Record<P: Protocol> {
 impl<P: Protocol> Record<P> {
     /// Iterates over the notes reported in this step.
     pub fn notes(&self) -> impl Iterator<Item = &P::Note> {
-        self.outcomes.iter().filter_map(|outcome| match outcome {
-            Outcome::Noted(note) => Some(note),
-            _ => None,
-        })
+        Notes(self.outcomes.iter())
     }
 
     /// Iterates over the notes reported in this step, each with its node.
     pub fn noted(&self) -> impl Iterator<Item = (NodeId, &P::Note)> {
         let node = self.event.node();
-        self.notes().filter_map(move |note| Some((node?, note)))
+        let mut notes = self.notes();
+        std::iter::from_fn(move || Some((node?, notes.next()?)))
     }
 
     /// Returns the first response to a client in this step, if any.
@@ -165,6 +163,22 @@ impl<P: Protocol> Record<P> {
             }
             _ => None,
         })
+    }
+}
+
+/// The notes among a step's outcomes. Labs use them in many places, and each use of a chain of adapters would be compiled anew.
+struct Notes<'a, P: Protocol>(std::slice::Iter<'a, Outcome<P>>);
+
+impl<'a, P: Protocol> Iterator for Notes<'a, P> {
+    type Item = &'a P::Note;
+
+    #[inline]
+    fn next(&mut self) -> Option<Self::Item> {
+        loop {
+            if let Outcome::Noted(note) = self.0.next()? {
+                return Some(note);
+            }
+        }
     }
 }
 
@@ -224,5 +238,30 @@ impl<P: Protocol, A: Observer<P>, B: Observer<P>> Observer<P> for (A, B) {
     fn observe(&mut self, record: &Record<P>, world: &World<P>) {
         self.0.observe(record, world);
         self.1.observe(record, world);
+    }
+}
+
+/// Takes the record of each step from a world.
+pub(crate) trait Sink<P: Protocol> {
+    /// Takes a record, and returns a list of outcomes whose memory the next step can use.
+    fn take(&mut self, record: Record<P>, world: &World<P>) -> Vec<Outcome<P>>;
+}
+
+/// Shows each record to an observer.
+pub(crate) struct Observed<'a, O>(pub &'a mut O);
+
+impl<P: Protocol, O: Observer<P>> Sink<P> for Observed<'_, O> {
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    fn take(&mut self, record: Record<P>, world: &World<P>) -> Vec<Outcome<P>> {
+        self.0.observe(&record, world);
+        record.outcomes
+    }
+}
+
+/// Keeps the latest record.
+impl<P: Protocol> Sink<P> for Record<P> {
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    fn take(&mut self, record: Self, _: &World<P>) -> Vec<Outcome<P>> {
+        std::mem::replace(self, record).outcomes
     }
 }

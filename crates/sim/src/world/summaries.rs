@@ -12,7 +12,8 @@ use super::lists::Neighbors;
 use super::machines::Machine;
 use super::net::Net;
 use super::record::{Outcome, Record};
-use super::{Deferred, Node, TimerSlot, World};
+use super::timers::TimerSlot;
+use super::{Deferred, Node, World};
 
 impl<P: Protocol> World<P> {
     /// Returns a lower bound on the world's memory use, in bytes.
@@ -20,15 +21,21 @@ impl<P: Protocol> World<P> {
     /// Excludes spare capacity and the heap data of the protocol's own types, such as logs, maps and payloads.
     #[must_use]
     pub fn bytes_estimate(&self) -> usize {
-        let profiles = self.links.iter().filter(|link| link.profile.is_some()).count();
+        let mut bytes = size_of::<Self>() + self.net.heap_bytes() + self.messages.len() * size_of::<Option<P::Msg>>();
+        for node in &self.nodes {
+            bytes += node.bytes_estimate();
+        }
+        bytes
+    }
 
-        size_of::<Self>()
-            + self.nodes.iter().map(Node::bytes_estimate).sum::<usize>()
-            + self.machines.iter().map(Machine::bytes_estimate).sum::<usize>()
-            + self.links.len() * size_of::<Link>()
-            + profiles * size_of::<LinkProfile>()
-            + self.flights.len() * (size_of::<Option<Flight>>() + size_of::<Neighbors>() + size_of::<Option<P::Msg>>())
-            + self.queue.bytes()
+    /// Returns the sum of the running nodes' [`Protocol::keyframe_bytes`].
+    #[must_use]
+    pub fn keyframe_bytes(&self) -> usize {
+        let mut bytes = 0;
+        for node in &self.nodes {
+            bytes += node.state.as_ref().map_or(0, P::keyframe_bytes);
+        }
+        bytes
     }
 
     /// Returns a 64-bit hash of the [digest](Self::digest) and all state: nodes, disks, clocks, timers, links and messages
@@ -39,26 +46,20 @@ impl<P: Protocol> World<P> {
     #[must_use]
     pub fn state_hash(&self) -> u64 {
         let mut hasher = self.step_hasher.clone();
-        self.net.hash_cluster(&mut hasher);
+        self.net.hash_state(&mut hasher);
 
-        for (node, machine) in self.nodes.iter().zip(&self.machines) {
-            machine.hash_status(&mut hasher);
-            node.state.hash(&mut hasher);
-            machine.hash_clock_and_counters(&mut hasher);
-            node.drive.hash(&mut hasher);
-            node.hash_timers(&mut hasher);
-            node.hash_deferred(&mut hasher);
-        }
-
-        self.links.hash(&mut hasher);
-        for slot in self.all_slots() {
-            self.net.hash_flight(slot, &mut hasher);
-            if let Some(msg) = &self.messages[slot as usize] {
-                msg.hash(&mut hasher);
+        for index in 0..self.nodes.len() {
+            self.hash_process(index, &mut hasher);
+            let node = &self.nodes[index];
+            node.disk.hash(&mut hasher);
+            for write in &node.unsynced.0 {
+                write.hash(&mut hasher);
             }
         }
 
-        self.net.hash_positions(&mut hasher);
+        for &slot in &self.all_slots() {
+            self.messages[slot as usize].hash(&mut hasher);
+        }
         hasher.finish()
     }
 
@@ -74,15 +75,26 @@ impl<P: Protocol> World<P> {
             }
         }
 
-        for (index, (node, machine)) in self.nodes.iter().zip(&self.machines).enumerate() {
+        for index in 0..self.nodes.len() {
             if record.event.node().is_none_or(|id| id.index() == index) {
-                node.state.hash(&mut hasher);
-                machine.hash_clock_and_counters(&mut hasher);
-                node.hash_timers(&mut hasher);
-                node.hash_deferred(&mut hasher);
+                self.hash_process(index, &mut hasher);
             }
         }
         hasher.finish()
+    }
+
+    /// Hashes all that a node's handlers can change, except its disk.
+    #[inline(never)]
+    fn hash_process(&self, index: usize, hasher: &mut StableHasher) {
+        let node = &self.nodes[index];
+        let machine = &self.machines[index];
+        node.state.hash(hasher);
+        machine.hash_clock_and_counters(hasher);
+        machine.hash_timers(&|position| StableHasher::of(&node.timers[position]), hasher);
+
+        for deferred in &node.deferred.0 {
+            (deferred.write_number, deferred.cause, &deferred.effect).hash(hasher);
+        }
     }
 
     /// Hashes a node's status (up, down or paused), durable disk contents, clock, RNG counters, and timers with their
@@ -98,12 +110,12 @@ impl<P: Protocol> World<P> {
         let mut hasher = StableHasher::new(machine.up.into());
         machine.paused.hash(&mut hasher);
         machine.hash_clock_and_counters(&mut hasher);
-        node.drive.durable.hash(&mut hasher);
+        node.disk.hash(&mut hasher);
 
-        let timers = node.timers.iter().map(|slot| {
+        let timers = node.timers.iter().zip(&machine.timers).map(|(timer, slot)| {
             let earlier_ties =
-                node.timers.iter().filter(|other| other.due_us == slot.due_us && other.sequence < slot.sequence);
-            StableHasher::of(&(slot.timer, slot.due_us, earlier_ties.count()))
+                machine.timers.iter().filter(|other| other.due_us == slot.due_us && other.sequence < slot.sequence);
+            StableHasher::of(&(timer, slot.due_us, earlier_ties.count()))
         });
         timers.fold(hasher.finish(), u64::wrapping_add)
     }
@@ -112,62 +124,58 @@ impl<P: Protocol> World<P> {
 impl<P: Protocol> Node<P> {
     fn bytes_estimate(&self) -> usize {
         size_of::<Self>()
-            + self.timers.len() * size_of::<TimerSlot<P::Timer>>()
-            + self.deferred.len() * size_of::<Deferred<P>>()
-            + size_of_val(self.drive.durable.entries())
-            + self.drive.pending() * size_of::<Write<P>>()
-    }
-
-    fn hash_deferred(&self, hasher: &mut StableHasher) {
-        for deferred in &self.deferred {
-            (deferred.write_number, deferred.cause).hash(hasher);
-            deferred.effect.hash(hasher);
-        }
-    }
-
-    /// Hashes the running timers, sorted by id.
-    fn hash_timers(&self, hasher: &mut StableHasher) {
-        // An insertion sort: a node has few timers, and this code is compiled for each protocol, so it should be small.
-        let mut timers: Vec<&TimerSlot<P::Timer>> = Vec::with_capacity(self.timers.len());
-        for slot in &self.timers {
-            timers.insert(timers.partition_point(|other| other.timer < slot.timer), slot);
-        }
-
-        for slot in timers {
-            (slot.timer, slot.due_us, slot.cause).hash(hasher);
-        }
+            + self.timers.len() * size_of::<P::Timer>()
+            + self.deferred.0.len() * size_of::<Deferred<P>>()
+            + size_of_val(self.disk.entries())
+            + self.unsynced.0.len() * size_of::<Write<P>>()
     }
 }
 
 impl Machine {
     fn bytes_estimate(&self) -> usize {
-        size_of::<Self>() + self.backlog.len() * size_of::<Entry>()
-    }
-
-    fn hash_status(&self, hasher: &mut StableHasher) {
-        (self.presence, self.incarnation, self.paused, self.position).hash(hasher);
+        size_of::<Self>()
+            + self.backlog.len() * size_of::<Entry>()
+            + self.timers.len() * size_of::<TimerSlot>()
+            + self.drive.bytes_estimate()
     }
 
     fn hash_clock_and_counters(&self, hasher: &mut StableHasher) {
         self.clock.hash(hasher);
         self.counters.hash(hasher);
     }
+
+    /// Hashes the running timers, whatever their order. `id_hash` hashes the id of the timer at a position.
+    fn hash_timers(&self, id_hash: &dyn Fn(usize) -> u64, hasher: &mut StableHasher) {
+        let timers = self.timers.iter().enumerate();
+        let hashes = timers.map(|(position, slot)| StableHasher::of(&(id_hash(position), slot.due_us, slot.cause)));
+        hasher.write_u64(hashes.fold(0, u64::wrapping_add));
+    }
 }
 
 impl Net {
-    fn hash_cluster(&self, hasher: &mut StableHasher) {
-        self.step.hash(hasher);
-        (self.cluster.link, self.cluster.disk_sync_us).hash(hasher);
+    fn heap_bytes(&self) -> usize {
+        let profiles = self.links.iter().filter(|link| link.profile.is_some()).count();
+
+        self.machines.iter().map(Machine::bytes_estimate).sum::<usize>()
+            + self.links.len() * size_of::<Link>()
+            + profiles * size_of::<LinkProfile>()
+            + self.flights.len() * (size_of::<Option<Flight>>() + size_of::<Neighbors>())
+            + self.queue.bytes()
     }
 
-    fn hash_flight(&self, slot: u32, hasher: &mut StableHasher) {
-        if let Some(flight) = &self.flights[slot as usize] {
+    /// Hashes all state that [`World::hash_process`] leaves out.
+    fn hash_state(&self, hasher: &mut StableHasher) {
+        (self.step, self.cluster.link, self.cluster.disk_sync_us).hash(hasher);
+        for machine in &self.machines {
+            (machine.presence, machine.incarnation, machine.paused, machine.position, &machine.drive).hash(hasher);
+        }
+
+        self.links.hash(hasher);
+        for (_, flight) in self.flight_slots() {
             (flight.id, flight.cause, flight.sent_us, flight.due_us).hash(hasher);
             (flight.held_by_link, flight.held_individually, flight.remaining_us).hash(hasher);
         }
-    }
 
-    fn hash_positions(&self, hasher: &mut StableHasher) {
         if self.distance_us() > 0 {
             for node in (0..self.machines.len() as u32).map(NodeId) {
                 self.place(node).hash(hasher);

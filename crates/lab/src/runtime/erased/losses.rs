@@ -3,8 +3,12 @@
 //! They are collected during simulation and stored in the keyframes, so they are the same at a given time whether it
 //! was reached by playing or by seeking.
 
+use std::rc::Rc;
+
 use sim::{MessageId, Net, NodeId};
 use view::{Loss, MessageShape};
+
+use crate::runtime::typed::AnyMessage;
 
 /// The maximum number of losses kept. The oldest are dropped first.
 const LOSSES_MAX: usize = 200;
@@ -22,16 +26,15 @@ pub struct Lost {
     pub look: Loss,
 }
 
-/// Recent losses, oldest first. A loss with a label keeps its message.
-#[derive(Clone)]
-pub(super) struct Losses<Msg>(Vec<(Lost, Option<Msg>)>);
+/// A loss, with its message if it has a label.
+pub(super) type RecentLoss = (Lost, Option<Rc<dyn AnyMessage>>);
 
-impl<Msg> Losses<Msg> {
-    pub(super) const fn new() -> Self {
-        Self(Vec::new())
-    }
+/// Recent losses, oldest first.
+#[derive(Clone, Default)]
+pub(super) struct Losses(Vec<RecentLoss>);
 
-    pub(super) fn all(&self) -> &[(Lost, Option<Msg>)] {
+impl Losses {
+    pub(super) fn all(&self) -> &[RecentLoss] {
         &self.0
     }
 
@@ -42,7 +45,7 @@ impl<Msg> Losses<Msg> {
         net: &Net,
         id: MessageId,
         look: (MessageShape, Option<u32>),
-        labeled: Option<(String, Msg)>,
+        labeled: Option<(String, Rc<dyn AnyMessage>)>,
         passed_ppm: Option<u32>,
     ) {
         let now_us = net.time_us();

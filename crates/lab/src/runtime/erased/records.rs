@@ -1,35 +1,34 @@
-//! Conversion of typed records to narrated [`PlainRecord`]s.
+//! Narrates a step's record.
 
-use serde_json::Value;
-use sim::hash::StableHasher;
-use sim::{Command, Event, Named, Outcome, Protocol, Record, Write};
+use sim::Command;
 
-use crate::commands::ops;
-use crate::definition::Lab;
 use crate::info::LabInfo;
 use crate::input::names::Names;
 use crate::narration::commands;
 use crate::narration::record::{PlainEvent, PlainOutcome, PlainRecord};
-use crate::narration::{Narration, actor, routine};
+use crate::narration::{Narration, routine};
+use crate::runtime::typed::{AnyEvent, AnyLab, AnyOutcome, AnyRecord, RecordHead};
 
-/// Erases a record's types and adds its narration.
-pub(super) fn plain<L: Lab>(record: &Record<L::Protocol>, names: &Names, info: &LabInfo) -> PlainRecord {
-    let event = match &record.event {
-        Event::Boot(node) => PlainEvent::Boot(*node),
-        Event::Deliver { id, msg } => PlainEvent::Deliver(*id, msg.name()),
-        Event::Vanish { id, msg } => PlainEvent::Vanish(*id, msg.name()),
-        Event::Timer { node, timer } => PlainEvent::Timer(*node, timer.name()),
-        Event::Synced(node) => PlainEvent::Synced(*node),
-        Event::Command(command) => PlainEvent::Command(write_command::<L>(command, names)),
+/// Turns a record into plain data, and adds its narration.
+pub(super) fn plain(record: &dyn AnyRecord, lab: &dyn AnyLab, names: &Names, info: &LabInfo) -> PlainRecord {
+    let event = match record.event() {
+        AnyEvent::Boot(node) => PlainEvent::Boot(node),
+        AnyEvent::Deliver(id, msg) => PlainEvent::Deliver(id, msg.kind()),
+        AnyEvent::Vanish(id, msg) => PlainEvent::Vanish(id, msg.kind()),
+        AnyEvent::Timer(node, timer) => PlainEvent::Timer(node, timer),
+        AnyEvent::Synced(node) => PlainEvent::Synced(node),
+        AnyEvent::Command(command) => {
+            PlainEvent::Command(command.map_op(&|()| record.op().expect("a request has an operation").to_json(names)))
+        }
     };
-    let outcomes: Vec<PlainOutcome> = record.outcomes.iter().map(outcome).collect();
+    let outcomes: Vec<PlainOutcome> = record.outcomes().map(plain_outcome).collect();
 
-    let has_node_acted = match &record.event {
-        Event::Boot(_) | Event::Deliver { .. } | Event::Timer { .. } => true,
-        Event::Command(command) => matches!(command, Command::Request { .. } | Command::Restart(_)),
-        Event::Vanish { .. } | Event::Synced(_) => false,
+    let has_node_acted = match &event {
+        PlainEvent::Boot(_) | PlainEvent::Deliver(..) | PlainEvent::Timer(..) => true,
+        PlainEvent::Command(command) => matches!(command, Command::Request { .. } | Command::Restart(_)),
+        PlainEvent::Vanish(..) | PlainEvent::Synced(_) => false,
     };
-    let from_lab = if has_node_acted { L::narrate(record, names) } else { routine("") };
+    let from_lab = if has_node_acted { lab.narrate(record, names) } else { routine("") };
     let narration = match commands::common(&event, &outcomes, names, info) {
         // A restart reads the same everywhere, but keeps the lab's topic, label and clocks.
         Some(common) if has_node_acted => Narration {
@@ -43,39 +42,18 @@ pub(super) fn plain<L: Lab>(record: &Record<L::Protocol>, names: &Names, info: &
         Some(common) => common,
         None => from_lab,
     };
-    let narration = narration.with_actor(actor(record, names));
 
-    let notes_hash = record.notes().fold(None, |before: Option<u64>, note| Some(StableHasher::of(&(before, note))));
-    let Record { step, time_us, cause, .. } = *record;
-    let wall_us = record.wall_us.map(sim::clock::since_start_us);
-    PlainRecord { step, time_us, wall_us, cause, event, outcomes, narration, notes_hash }
+    let RecordHead { step, time_us, wall_us, cause, node } = record.head();
+    let narration = narration.with_actor(node.map_or("", |node| names.of(node)));
+    let wall_us = wall_us.map(sim::clock::since_start_us);
+    PlainRecord { step, time_us, wall_us, cause, event, outcomes, narration, notes_hash: record.notes_hash() }
 }
 
-/// Converts a command's operation to JSON.
-pub(super) fn write_command<L: Lab>(command: &Command<<L::Protocol as Protocol>::Op>, names: &Names) -> Command<Value> {
-    let Ok(written) = command.clone().try_map_op(|op| Ok::<_, std::convert::Infallible>(ops::write(&op, names)));
-    written
-}
-
-fn outcome<P: Protocol>(outcome: &Outcome<P>) -> PlainOutcome {
+fn plain_outcome(outcome: AnyOutcome<'_>) -> PlainOutcome {
     match outcome {
-        Outcome::Sent { id, due_us, .. } => PlainOutcome::Sent(*id, *due_us),
-        Outcome::Lost { id, msg, why, .. } => PlainOutcome::Lost(*id, msg.name(), *why),
-        Outcome::Missed(id) => PlainOutcome::Missed(*id),
-        Outcome::Waiting => PlainOutcome::Waiting,
-        Outcome::Wrote { write, due_us } => {
-            let (write, cell) = match write {
-                Write::Save(cell) => ("save", Some(cell.name())),
-                Write::Append(_) => ("append", None),
-                Write::Truncate { .. } => ("truncate", None),
-                Write::Discard { .. } => ("discard", None),
-            };
-            PlainOutcome::Wrote(write, cell, (*due_us < u64::MAX).then_some(*due_us))
-        }
-        Outcome::WritesLost(count) => PlainOutcome::WritesLost((*count).into()),
-        Outcome::TimerSet { timer, due_us } => PlainOutcome::TimerSet(timer.name(), *due_us),
-        Outcome::Replied { id, .. } => PlainOutcome::Replied(*id),
-        Outcome::Refused(id) => PlainOutcome::Refused(*id),
-        Outcome::Noted(note) => PlainOutcome::Noted(note.name()),
+        AnyOutcome::Sent { id, due_us, .. } => PlainOutcome::Sent(id, due_us),
+        AnyOutcome::Lost { id, msg, why, .. } => PlainOutcome::Lost(id, msg.kind(), why),
+        AnyOutcome::Noted { name, .. } => PlainOutcome::Noted(name),
+        AnyOutcome::Other(plain) => plain,
     }
 }

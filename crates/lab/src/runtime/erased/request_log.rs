@@ -2,76 +2,69 @@
 
 use std::rc::Rc;
 
-use sim::{Command, Event, Named, NodeId, Outcome, Protocol, Record, RequestId, World};
+use sim::{Command, Named, NodeId, RequestId};
 
+use super::tracker::LatestStep;
 use crate::clients::reach::stopped;
-use crate::clients::requests::{RequestOutcome, RequestState, RequestStep};
+use crate::clients::requests::{RequestOutcome, RequestState};
 use crate::clients::{Cause, Service};
-use crate::definition::Lab;
 use crate::facts::FollowedRequest;
+use crate::narration::record::PlainOutcome;
+use crate::runtime::typed::{AnyLab, AnyOp, AnyOutcome, AnyRecord, OpenRequest};
 
 /// The number of requests whose outcomes are kept.
 const KEPT_MAX: usize = 16;
 
 /// The latest requests, oldest first. Keyframes share them until they change.
-#[derive(Clone)]
-pub(super) struct RequestLog<Op> {
+#[derive(Clone, Default)]
+pub(super) struct RequestLog {
     states: Rc<Vec<RequestState>>,
     /// The operation of each.
-    ops: Rc<Vec<Op>>,
+    ops: Rc<Vec<AnyOp>>,
 }
 
-impl<Op: Clone + Named> RequestLog<Op> {
-    pub fn new() -> Self {
-        Self { states: Rc::default(), ops: Rc::default() }
-    }
-
+impl RequestLog {
     pub fn states(&self) -> &[RequestState] {
         &self.states
     }
 
     /// Observes a step. `work` is the client's work that the latest request has begun.
-    pub fn observe<L: Lab<Protocol: Protocol<Op = Op>>>(
-        &mut self,
-        record: &Record<L::Protocol>,
-        world: &World<L::Protocol>,
-        work: Option<FollowedRequest>,
-    ) {
-        match &record.event {
-            Event::Command(Command::Request { node, op }) => {
-                let id = world.last_request(*node).filter(|id| id.at_us == record.time_us);
-                let id = id.unwrap_or(RequestId { at_us: record.time_us, node: *node, ordinal: 0 });
-                let outcome = refusal_of(stopped(world.net(), *node));
+    pub fn observe(&mut self, step: LatestStep<'_>, lab: &dyn AnyLab, work: Option<FollowedRequest>) {
+        match step.command {
+            Some(Command::Request { node, op }) => {
+                let id = lab.net().last_request(*node).filter(|id| id.at_us == step.at.time_us);
+                let id = id.unwrap_or(RequestId { at_us: step.at.time_us, node: *node, ordinal: 0 });
+                let outcome = refusal_of(stopped(lab.net(), *node));
                 let units = work.map_or(0, |work| work.units);
                 self.push(
-                    RequestState { id, step: record.step, op: op.name(), is_work: units > 0, units, outcome },
+                    RequestState { id, step: step.at.step, op: op.name(), is_work: units > 0, units, outcome },
                     op,
                 );
             }
-            Event::Command(Command::Crash(node) | Command::RemoveNode(node)) => {
+            Some(Command::Crash(node) | Command::RemoveNode(node)) => {
                 abandon(Rc::make_mut(&mut self.states).as_mut_slice(), *node);
             }
             _ => {}
         }
 
+        if !self.states.iter().any(|state| state.outcome.is_open()) {
+            return;
+        }
+        let record = lab.cluster().record();
+        let acting_node = record.head().node;
         for index in 0..self.states.len() {
             let state = self.states[index];
             if !state.outcome.is_open() {
                 continue;
             }
 
-            let reply = record.outcomes.iter().find_map(|outcome| match outcome {
-                Outcome::Replied { id, ret } if *id == state.id => Some(ret),
-                _ => None,
-            });
-            let is_first = state.step == record.step;
-            let is_own_step = state.outcome == RequestOutcome::Waiting && record.event.node() == Some(state.id.node);
-            if is_first || is_own_step || reply.is_some() {
+            let is_first = state.step == step.at.step;
+            let is_own_step = state.outcome == RequestOutcome::Waiting && acting_node == Some(state.id.node);
+            if is_first || is_own_step || step.outcomes.has_replies && replies_to(record, state.id) {
                 let has_failed = work.and_then(|it| it.result).is_some_and(|it| it.service == Service::Failed);
                 let has_failed_at_once = is_first && has_failed;
-                let op = &self.ops[index];
-                let step = RequestStep { node: state.id.node, op, reply, record, world, is_first, has_failed_at_once };
-                let outcome = L::outcome(&step);
+                let outcome =
+                    lab.outcome(OpenRequest { id: state.id, op: &self.ops[index], is_first, has_failed_at_once });
                 if outcome != state.outcome {
                     Rc::make_mut(&mut self.states)[index].outcome = outcome;
                 }
@@ -79,7 +72,7 @@ impl<Op: Clone + Named> RequestLog<Op> {
         }
     }
 
-    fn push(&mut self, state: RequestState, op: &Op) {
+    fn push(&mut self, state: RequestState, op: &AnyOp) {
         let states = Rc::make_mut(&mut self.states);
         let ops = Rc::make_mut(&mut self.ops);
         if states.len() == KEPT_MAX {
@@ -91,6 +84,10 @@ impl<Op: Clone + Named> RequestLog<Op> {
         states.push(state);
         ops.push(op.clone());
     }
+}
+
+fn replies_to(record: &dyn AnyRecord, request: RequestId) -> bool {
+    record.outcomes().any(|outcome| matches!(outcome, AnyOutcome::Other(PlainOutcome::Replied(id)) if id == request))
 }
 
 /// The first outcome of a request, given the reason for which its node does not run.

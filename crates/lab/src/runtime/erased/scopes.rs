@@ -10,6 +10,7 @@ use super::sweeps::Sweep;
 use crate::definition::{Lab, RunConfig, Setup};
 use crate::input::names::Names;
 use crate::runtime::state::{End, VerdictState, digest_text};
+use crate::runtime::typed::AnyOp;
 
 /// A lab's type-erased search scopes.
 #[derive(Clone, Copy, Debug)]
@@ -57,7 +58,8 @@ where
             finding = run(&commands).expect("shrinking keeps the violation");
         }
         let end = End { step: finding.step, time_us: finding.time_us, digest: digest_text(finding.digest) };
-        (finding.verdict.into(), write_ops::<L>(&commands, &Names::from(names)), end)
+        let commands: Vec<_> = commands.iter().map(|stamped| stamped.map_op(&AnyOp::of)).collect();
+        (finding.verdict.into(), write_ops(&commands, &Names::from(names)), end)
     });
 
     Searched { requests, bounds, coverage, hit }

@@ -1,27 +1,25 @@
 //! Lean copies of a run with sites, for the survival table.
 
 use serde_json::Value;
-use sim::{Command, Driver, MessageId, NodeId, Protocol, Stamped};
+use sim::{Command, MessageId, NodeId, Stamped};
 
-use super::observers::Observers;
-use super::operations::read_ops;
-use crate::commands::ops;
-use crate::definition::{Lab, RunConfig, Setup};
+use super::operations::{read_command, read_ops};
+use crate::definition::{Lab, RunConfig};
+use crate::info::LabInfo;
 use crate::input::error::InputError;
 use crate::input::names::Names;
 use crate::input::sites::{ClientProgress, SiteProbe};
+use crate::runtime::checks::Checks;
+use crate::runtime::typed::{AnyLab, AnyOp, AnySetup, make_setup};
 
-/// The parts of the checks that a probe runs.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Probing {
-    WithOracle,
-    ClientsOnly,
-}
-
-struct TypedProbe<L: Lab> {
-    /// With a session's observers, so that the page needs no second copy of the simulator's code.
-    driver: Driver<L::Protocol, Observers<L>>,
-    commands: Vec<Stamped<<L::Protocol as Protocol>::Op>>,
+#[derive(Clone)]
+struct Probe {
+    lab: Box<dyn AnyLab>,
+    checks: Checks,
+    runs_oracle: bool,
+    commands: Vec<Stamped<AnyOp>>,
+    names: Names,
+    info: &'static LabInfo,
 }
 
 /// Opens a probe at time 0.
@@ -30,37 +28,70 @@ pub fn open_probe<L: Lab>(
     seed: u64,
     commands: &[Stamped<Value>],
 ) -> Result<Box<dyn SiteProbe>, InputError> {
-    let setup = Setup::<L>::of(run);
-    let commands = read_ops::<L>(commands, &Names::from(setup.names.clone()), run.info.ops)?;
-    let observers = Observers { probing: Some(Probing::WithOracle), ..Observers::new(run, &setup) };
-    Ok(Box::new(TypedProbe::<L> { driver: Driver::new(seed, setup.config, setup.cluster, observers), commands }))
+    open(make_setup::<L>(run), run, seed, commands)
 }
 
-impl<L: Lab> SiteProbe for TypedProbe<L> {
+fn open(
+    setup: Box<dyn AnySetup>,
+    run: RunConfig<'_>,
+    seed: u64,
+    commands: &[Stamped<Value>],
+) -> Result<Box<dyn SiteProbe>, InputError> {
+    let ids = setup.names().clone();
+    let names = Names::from(ids.clone());
+    let commands = read_ops(commands, &names, run.info.ops, setup.op_parser())?;
+    let boots = setup.node_count();
+
+    let lab = setup.start(seed);
+    let mut probe =
+        Probe { checks: Checks::new(run, ids, &*lab), lab, runs_oracle: true, commands, names, info: run.info };
+    for _ in 0..boots {
+        probe.step(0);
+    }
+    Ok(Box::new(probe))
+}
+
+impl Probe {
+    fn step(&mut self, horizon_us: u64) -> bool {
+        if !self.lab.step(&self.commands, horizon_us) {
+            return false;
+        }
+
+        if self.runs_oracle {
+            self.lab.observe_oracle();
+        }
+        self.checks.observe_for_probe(&mut *self.lab);
+        true
+    }
+}
+
+impl SiteProbe for Probe {
     fn copy(&self) -> Box<dyn SiteProbe> {
-        Box::new(Self { driver: self.driver.clone(), commands: self.commands.clone() })
+        Box::new(self.clone())
     }
 
     fn time_us(&self) -> u64 {
-        self.driver.world.time_us()
+        self.lab.net().time_us()
     }
 
     fn execute(&mut self, command: Command<Value>) -> Result<(), InputError> {
-        let Observers { names, info, .. } = &self.driver.observer;
-        let command = command.try_map_op(|op| ops::read(&op, names, info.ops))?;
+        let command = read_command(command, &self.names, self.info.ops, self.lab.cluster().op_parser())?;
         let now_us = self.time_us();
         self.commands.push(Stamped::at(now_us, command));
-        while self.driver.applied() < self.commands.len() && self.driver.step(&self.commands, now_us) {}
+        while self.lab.cluster().applied_count() < self.commands.len() && self.step(now_us) {}
         Ok(())
     }
 
     fn run_until(&mut self, time_us: u64) {
-        self.driver.run_until(&self.commands, time_us);
+        while self.step(time_us) {}
+        if time_us > self.time_us() {
+            self.lab.cluster_mut().idle(time_us);
+        }
     }
 
     fn serve(&mut self, clients: &[NodeId], until_us: u64) {
-        while clients.iter().any(|&client| self.driver.observer.checks.ledger().waiting(client).next().is_some()) {
-            if !self.driver.step(&self.commands, until_us) {
+        while clients.iter().any(|&client| self.checks.ledger().waiting(client).next().is_some()) {
+            if !self.step(until_us) {
                 return self.run_until(until_us);
             }
         }
@@ -68,7 +99,7 @@ impl<L: Lab> SiteProbe for TypedProbe<L> {
 
     fn run_until_send(&mut self, client: NodeId, until_us: u64) -> bool {
         let earlier = self.in_flight();
-        while self.driver.step(&self.commands, until_us) && self.progress(client).is_waiting {
+        while self.step(until_us) && self.progress(client).is_waiting {
             if self.in_flight().iter().any(|id| id.from == client && !earlier.contains(id)) {
                 return true;
             }
@@ -77,18 +108,18 @@ impl<L: Lab> SiteProbe for TypedProbe<L> {
     }
 
     fn progress(&self, client: NodeId) -> ClientProgress {
-        self.driver.observer.checks.ledger().progress_of(client)
+        self.checks.ledger().progress_of(client)
     }
 
     fn in_flight(&self) -> Vec<MessageId> {
-        self.driver.world.flights().iter().map(|flight| flight.id).collect()
+        self.lab.net().flight_slots().iter().map(|(_, flight)| flight.id).collect()
     }
 
     fn lost_writes(&self) -> u64 {
-        self.driver.observer.checks.lost_writes(&self.driver.world).unwrap_or(0)
+        self.checks.lost_writes(&*self.lab).unwrap_or(0)
     }
 
     fn skip_oracle(&mut self) {
-        self.driver.observer.probing = Some(Probing::ClientsOnly);
+        self.runs_oracle = false;
     }
 }

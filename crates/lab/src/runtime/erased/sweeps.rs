@@ -1,18 +1,19 @@
-//! Runs one seed of a sweep with a lab's concrete types.
+//! Runs one seed of a sweep.
 
-use check::sweep::run_seed_while;
+use check::sweep::run_plan;
 use check::sweep_plan::{Cluster, SweepPlan};
 use serde_json::Value;
 use sim::random::{Domain, Stream};
-use sim::{Command, Stamped, World};
+use sim::simulation::Simulation;
+use sim::{Command, Stamped};
 
+use super::checked_run::CheckedRun;
 use super::operations::{draw_planned, read_ops, write_ops};
-use super::records::write_command;
 use crate::commands::{self, ADDED_MAX};
-use crate::definition::{Lab, RunConfig, Setup};
+use crate::definition::RunConfig;
 use crate::input::names::Names;
-use crate::runtime::checks::Checks;
 use crate::runtime::state::{End, VerdictState, digest_text};
+use crate::runtime::typed::MakeSetup;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Sweep {
@@ -64,18 +65,16 @@ impl SeedOptions<'_> {
 const SAMPLES: usize = 48;
 
 /// Returns a sample of the operations that the lab plans itself.
-pub fn planned_ops<L: Lab>(run: RunConfig<'_>) -> Vec<Value> {
-    let setup = Setup::<L>::of(run);
-    let names = Names::from(setup.names).with_added(ADDED_MAX);
+pub(crate) fn planned_ops(make_setup: MakeSetup, run: RunConfig<'_>) -> Vec<Value> {
+    let setup = make_setup(run);
+    let names = Names::from(setup.names().clone()).with_added(ADDED_MAX);
     let mut random = Stream::new(0, Domain::Workload, 0);
 
     let mut samples = Vec::new();
-    for generator in &setup.planned_ops {
+    for generator in 0..setup.generator_count() {
         for _ in 0..SAMPLES {
-            if let Some(command) = (generator.next)(&mut random, setup.cluster.nodes)
-                && let Command::Request { op, .. } = write_command::<L>(&command, &names)
-            {
-                samples.push(op);
+            if let Some(Command::Request { op, .. }) = setup.generate(generator, &mut random) {
+                samples.push(op.to_json(&names));
             }
         }
     }
@@ -87,23 +86,30 @@ pub fn planned_ops<L: Lab>(run: RunConfig<'_>) -> Vec<Value> {
 /// # Panics
 ///
 /// If an extra command is not valid in the lab.
-pub fn seed<L: Lab>(run: RunConfig<'_>, seed: u64, options: SeedOptions<'_>) -> SweepOutcome {
+pub(crate) fn seed(make_setup: MakeSetup, run: RunConfig<'_>, seed: u64, options: SeedOptions<'_>) -> SweepOutcome {
     let SeedOptions { observed, steps_max, pending_events_max, extra_commands } = options;
-    let setup = Setup::<L>::of(run);
-    let detection_us = setup.service_limits().detection_us();
-    let initial = Names::from(setup.names.clone());
+    let setup = make_setup(run);
+    let initial = Names::from(setup.names().clone());
 
-    let mut requests = draw_planned(run, &setup, seed);
+    let mut requests = draw_planned(run, &*setup, seed);
     let known = initial.with_added(commands::added(extra_commands, initial.len()));
-    requests.extend(read_ops::<L>(extra_commands, &known, run.info.ops).expect("the extra commands are valid"));
-    let Setup { config, cluster, oracle, names, fault_model, .. } = setup;
+    let extra_commands = read_ops(extra_commands, &known, run.info.ops, setup.op_parser());
+    requests.extend(extra_commands.expect("the extra commands are valid"));
+    let cluster = Cluster::of(setup.names());
     let SweepPlan { commands: mut plan, horizon_us } =
-        fault_model.sweep_plan_with_lasting_faults(seed, &Cluster::of(&names), requests, detection_us);
+        setup.fault_model().sweep_plan_with_lasting_faults(seed, &cluster, requests, setup.limits().detection_us());
 
-    let checks = Checks::<L>::new(run, oracle, names, &config, &cluster).for_sweep(observed == Observed::All);
+    let boots = setup.node_count();
+    let mut checked = CheckedRun::new(run, setup, seed);
+    checked.checks.simplify_for_sweep(observed == Observed::All);
+    for _ in 0..boots {
+        checked.step(&[], 0);
+    }
+
     let mut is_cut_short = false;
-    let result = run_seed_while(seed, config, cluster, checks, &mut plan, horizon_us, |world: &World<_>| {
-        is_cut_short = world.step_count() >= steps_max || world.queue_len() >= pending_events_max;
+    let result = run_plan(checked, &mut plan, horizon_us, |checked| {
+        let net = checked.net();
+        is_cut_short = net.step_count() >= steps_max || net.queue_len() >= pending_events_max;
         !is_cut_short
     });
     let Some(finding) = result.finding else {
@@ -113,7 +119,7 @@ pub fn seed<L: Lab>(run: RunConfig<'_>, seed: u64, options: SeedOptions<'_>) -> 
     // Commands after the violation cannot have caused it.
     let commands: Vec<_> = plan.into_iter().filter(|stamped| stamped.at_us <= finding.time_us).collect();
     let end = End { step: finding.step, time_us: finding.time_us, digest: digest_text(finding.digest) };
-    let commands = write_ops::<L>(&commands, &initial.with_added(ADDED_MAX));
+    let commands = write_ops(&commands, &initial.with_added(ADDED_MAX));
     let hit = Some((finding.verdict.into(), commands, end));
     SweepOutcome { steps: result.steps, is_cut_short, hit, seen: result.seen }
 }
