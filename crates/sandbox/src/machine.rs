@@ -191,7 +191,8 @@ impl Machine {
             2 => Some(format!("out of memory: a node has {} KiB", (status.heap_end_max - BASE) / 1024)),
             0 | 3 if !has_finished => Some("too much recursion".into()),
             stop if stop == 1 || status.fuel_used > fuel => {
-                Some("out of fuel: the script computes for too long".into())
+                // The interpreter notes its position only at calls, so it may have gone on to a loop without any.
+                Some("out of fuel: the script computes for too long, here or in a later loop".into())
             }
             _ if text.is_none() => Some(format!("more than {} KiB of output in one event", OUTPUT_BYTES_MAX / 1024)),
             _ => None,

@@ -78,6 +78,7 @@ fn command(command: &Command<Value>, outcomes: &[PlainOutcome], names: &Names, i
         }
         Command::Set { key, value } => setting_change(*key, *value, names, info),
         Command::Move { node, .. } => machine(node, "is moved"),
+        Command::Restart(node) if info.capabilities.forgets_on_restart => machine(node, "restarts as a new process"),
         Command::Restart(node) => machine(node, "restarts from its disk"),
         Command::Request { .. } => return None,
         _ => unreachable!("clippy reports a command that is missing here"),
