@@ -158,8 +158,6 @@
   opened.catch(explain);
   const look = document.documentElement.style;
   // The page itself resumes a step that it has written to the address; see src/app/tour/address.rs.
-  // Up to 0.6.0, that mark was the entry's whole state.
-  if (history.state === "tour-step") history.replaceState({ tourStep: true }, "");
   const figureParams = history.state?.tourStep ? /[?&](caption|loop|guide|at|until|do|try)=/ : /[?&](step|caption|loop|guide|at|until|do|try|picture)=/;
   const figure = figureParams.test(location.search) && ((look.opacity = 0), addon("figure").finally(() => (look.opacity = "")));
   if (parent !== window && new URLSearchParams(location.search).get("embed") === "1") addon("bridge", figure);
