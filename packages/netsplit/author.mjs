@@ -1,4 +1,4 @@
-// Forwards `check` and `list` to the code that the Rust program runs too (crates/catalog/src/author/), and prints its answer.
+// Forwards `check` and `list` to the code that the Rust program runs too (crates/figures/src/author/), and prints its answer.
 import { loadJobs } from "./engine.mjs";
 
 /** @import { Result } from "./figures.mjs" */

@@ -19,7 +19,7 @@ import { STANDARD_STREAM, readText } from "./text.mjs";
 /** @typedef {NonNullable<Result["drawn"]>} Drawn */
 /** @typedef {Awaited<ReturnType<typeof readDocument>>} Document */
 
-/** As in `catalog::animation::WIDTHS`. */
+/** As in `figures::animation::WIDTHS`. */
 const WIDTH_MIN = 280;
 const WIDTH_MAX = 1600;
 

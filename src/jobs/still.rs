@@ -3,8 +3,8 @@
 mod animation;
 
 use catalog::address::{self, StartupOptions};
-use catalog::animation::StillSheet;
-use catalog::still::Still;
+use figures::animation::StillSheet;
+use figures::still::Still;
 use lab::InputError;
 use lab::input::json;
 use serde_json::{Value, json};
@@ -89,7 +89,7 @@ struct Figure {
 /// the text of a fence the readers' copy.
 pub fn answer(mut request: Request) -> Result<String, Problems> {
     if let Some(svg) = request.fields["svg"].as_str() {
-        return Ok(json!({"source": catalog::animation::source_of(svg)?}).to_string());
+        return Ok(json!({"source": figures::animation::source_of(svg)?}).to_string());
     }
     if let Some(text) = request.fields["for_readers"].as_str() {
         return Ok(json!({"source": scenario::fence_for_readers(text)?}).to_string());
@@ -169,7 +169,7 @@ fn sheet(request: &Request, steps: &[Still], size: Option<(f64, f64)>) -> Result
     let width = if request.fields["animate"] == true { None } else { request.fields["width"].as_u64() };
     match (steps.len(), width) {
         _ if steps.first().is_some_and(|step| step.reveal.sequence.is_some()) => {
-            return catalog::animation::check_width(width).map(|()| None);
+            return figures::animation::check_width(width).map(|()| None);
         }
         (0, Some(_)) => {
             return Err(InputError::new("width", "applies only to a scenario's still, and to an animation"));
@@ -178,7 +178,7 @@ fn sheet(request: &Request, steps: &[Still], size: Option<(f64, f64)>) -> Result
         _ => {}
     }
 
-    let widths = catalog::animation::WIDTHS;
+    let widths = figures::animation::WIDTHS;
     let room = size.map(|(width, _)| (width as u64).clamp(*widths.start(), *widths.end()));
     let sheet = StillSheet::new(steps, request.options.picture, room.or(width))?;
     Ok(size.is_none_or(|(_, height)| sheet.size().height <= height).then_some(sheet))

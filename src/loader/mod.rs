@@ -34,7 +34,7 @@ split_point!(kit: fn challenge_reader() -> ChallengeReader = ChallengeEntry::loa
 split_point!(diagram: fn space_time_code() -> SpaceTimeCode = SpaceTimeCode::ALL);
 split_point!(sequence: fn sequence_code() -> SequenceCode = SequenceCode::ALL);
 split_point!(partitioning: fn ring_code() -> RingCode = RingCode::ALL);
-split_point!(still: fn picture_reader() -> fn(&str) -> Result<String, InputError> = catalog::animation::source_of);
+split_point!(still: fn picture_reader() -> fn(&str) -> Result<String, InputError> = figures::animation::source_of);
 
 /// The source that an animated SVG carries, once [`Resource::PictureReader`] is loaded.
 pub fn read_picture(svg: &str) -> Result<String, InputError> {

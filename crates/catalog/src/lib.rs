@@ -1,8 +1,6 @@
 //! The catalog of all labs and tours, generated from the families' folders by this crate's build script.
 
 pub mod address;
-pub mod animation;
-pub mod author;
 pub mod challenges;
 mod courses;
 mod destination;
@@ -12,11 +10,10 @@ pub mod ignored_params;
 mod placeholder;
 pub mod questions;
 pub mod site_search;
-pub mod still;
 
 use lab::{Card, Entry, InputError};
 use search::experiment;
-use session::{Catalog, Code, Family, LabListing, Run, TourEntry, TourText};
+use session::{Catalog, Code, Family, LabListing, LabTexts, ModelLimits, Run, TourEntry, TourText};
 #[cfg(split)]
 use session::{Lazy, LoadError};
 
@@ -93,14 +90,8 @@ pub fn read_recording(_: &str) -> Result<Run, InputError> {
     Err(InputError::new("", "this build of the page cannot show recordings yet"))
 }
 
-/// The limits of a lab's model, for readers. Each text continues a heading and starts in lower case.
-#[derive(Clone, Copy, Debug)]
-pub struct ModelLimits {
-    /// The faults that the algorithm tolerates.
-    pub tolerates: &'static str,
-    /// The features of real systems that the model does not have.
-    pub left_out: &'static str,
-}
+/// The texts that `list` shows beside the catalog.
+pub const LAB_TEXTS: LabTexts = LabTexts { model_limits, starter_story };
 
 /// Returns the limits of the lab with this id.
 #[must_use]

@@ -6,8 +6,9 @@ use std::io::{self, Read};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use catalog::author::list::lab_hint;
-use catalog::{address, animation};
+use catalog::address;
+use figures::animation;
+use figures::author::list::lab_hint;
 use lab::InputError;
 use lab::input::text::{self, Decoder};
 use scenario::Report;
@@ -96,7 +97,9 @@ pub fn check_runnable(run: Run) -> Result<Run, Failure> {
 
 /// The lab with this id or alias.
 pub fn lab(id: &str) -> Result<&'static LabListing, Failure> {
-    catalog::catalog().find(id).map_err(|_| Failure::Input(format!("unknown lab \"{id}\"; {}", lab_hint(id))))
+    catalog::catalog()
+        .find(id)
+        .map_err(|_| Failure::Input(format!("unknown lab \"{id}\"; {}", lab_hint(catalog::catalog(), id))))
 }
 
 /// The text of the tour in a file, which may hold it as a link.
@@ -204,7 +207,10 @@ pub fn run(what: &str) -> Result<(Run, Origin), Failure> {
     if link::looks_like_link(what.trim()) {
         return Ok((link::decode(catalog::catalog(), what.trim())?, Origin::Other));
     }
-    Err(Failure::Input(format!("\"{what}\" is neither a lab, nor a link, nor a file; {}", lab_hint(what))))
+    Err(Failure::Input(format!(
+        "\"{what}\" is neither a lab, nor a link, nor a file; {}",
+        lab_hint(catalog::catalog(), what)
+    )))
 }
 
 /// The run that the page opens for an address such as `?lab=paxos&seed=7`. None for other text, and where a link follows.

@@ -2,8 +2,8 @@
 
 use std::io::{self, BufWriter, ErrorKind, StdoutLock, Write};
 
-use catalog::author::{Colors, Printed, Stream};
 use console::style;
+use figures::author::{Colors, Printed, Stream};
 use lab::input::error::OneLine;
 use lab::input::text::escape_controls;
 

@@ -248,3 +248,20 @@ impl Catalog {
         })
     }
 }
+
+/// The limits of a lab's model, for readers. Each text continues a heading and starts in lower case.
+#[derive(Clone, Copy, Debug)]
+pub struct ModelLimits {
+    /// The faults that the algorithm tolerates.
+    pub tolerates: &'static str,
+    /// The features of real systems that the model does not have.
+    pub left_out: &'static str,
+}
+
+/// Finds texts about a lab by its id. They are not part of the [`Catalog`], because the page's first screen needs none of them.
+#[derive(Clone, Copy)]
+pub struct LabTexts {
+    pub model_limits: fn(&str) -> Option<ModelLimits>,
+    /// The scenario that shows the lab's idea.
+    pub starter_story: fn(&str) -> Option<&'static str>,
+}

@@ -36,7 +36,9 @@ mod system;
 pub mod toml_text;
 
 pub use bug::BugStep;
-pub use catalog::{Catalog, Code, Family, LabListing, Lazy, LoadError, Loading, TourEntry, TourText};
+pub use catalog::{
+    Catalog, Code, Family, LabListing, LabTexts, Lazy, LoadError, Loading, ModelLimits, TourEntry, TourText,
+};
 pub use contrast::Contrast;
 pub use diagram_sheet::{SequenceCode, SpaceTimeCode};
 pub use readers::Audience;

@@ -15,7 +15,7 @@ import { attributeOf, findElement, parseXml, textOf } from "./xml.js";
  */
 
 const NAMESPACE = "urn:netsplit:animation";
-/** The same limit as in `crates/catalog/src/animation/`. */
+/** The same limit as in `crates/figures/src/animation/`. */
 export const BYTES_MAX = 2 * 2 ** 20;
 export const TOO_LARGE = `the picture is larger than ${BYTES_MAX / 2 ** 20} MiB`;
 

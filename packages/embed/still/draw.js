@@ -91,7 +91,7 @@ export async function drawStill(engine, figure, options) {
 }
 
 /**
- * Whether a text that is a scenario, TOML or an SVG is the last of these. `catalog::animation::is_svg` has the same rule.
+ * Whether a text that is a scenario, TOML or an SVG is the last of these. `figures::animation::is_svg` has the same rule.
  * @param {string} text
  */
 export const isSvg = (text) => /^\s*<(\?|!--|(!DOCTYPE\s+)?([^\s/>]+:)?svg[\s/>])/.test(text);

@@ -14,7 +14,7 @@ use crate::platform::{files, focus, hooks, location, net};
 pub const FILE_BYTES_MAX: f64 = 4.0 * 1024.0 * 1024.0;
 
 fn is_picture(name: &str, text: &str) -> bool {
-    name.ends_with(".svg") || catalog::animation::is_svg(text)
+    name.ends_with(".svg") || figures::animation::is_svg(text)
 }
 
 impl Tours {

@@ -70,7 +70,7 @@ pub fn Checks() -> impl IntoView {
 
 /// The faults that the lab tolerates, and the features that its model leaves out.
 fn model_limits(lab: &str) -> Option<AnyView> {
-    let catalog::ModelLimits { tolerates, left_out } = catalog::model_limits(lab)?;
+    let session::ModelLimits { tolerates, left_out } = catalog::model_limits(lab)?;
     let limits = view! {
         <section class="model-limits" aria-label="Limits of the model">
             <p><b>"Tolerates: "</b>{tolerates}</p>

@@ -1,8 +1,8 @@
 //! The files that the published page shows before its code arrives: each lab's posters, and the home page's lists.
 
 use catalog::Destination;
-use catalog::animation::{self, Options, Storyboard};
-use catalog::still::Still;
+use figures::animation::{self, Options, Storyboard};
+use figures::still::Still;
 use lab::input::params::Shape;
 use lab::{Entry, InputError, LabInfo};
 use serde_json::{Value, json};

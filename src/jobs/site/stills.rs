@@ -3,7 +3,7 @@
 //! Each job gives `FILE.svg` and `FILE-narrow.svg`, which follow the reader's color scheme.
 
 use catalog::address;
-use catalog::still::Still;
+use figures::still::Still;
 use render::layout::reveal::Reveal;
 use render::output::svg::with_both_themes;
 use serde_json::Value;

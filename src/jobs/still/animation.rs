@@ -1,7 +1,7 @@
 //! Draws a figure as an animated SVG.
 
-use catalog::animation::{self, Animation, Options, Source, Storyboard};
-use catalog::still::Still;
+use figures::animation::{self, Animation, Options, Source, Storyboard};
+use figures::still::Still;
 use lab::InputError;
 use tours::figure::FigureSpec;
 use tours::{Plan, Tour};

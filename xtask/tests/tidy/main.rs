@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Each package of the workspace with those it may depend on. Order matters: tests may use whatever stands further up.
-const ARROWS: [(&str, &[&str]); 35] = [
+const ARROWS: [(&str, &[&str]); 36] = [
     ("derive", &[]),
     ("sim", &["derive"]),
     ("view", &[]),
@@ -28,6 +28,7 @@ const ARROWS: [(&str, &[&str]); 35] = [
     ("tours", &["sim", "view", "render", "lab", "session"]),
     ("scenario", &["sim", "check", "algorithms", "view", "render", "lab", "session", "tours"]),
     ("formats", &["sim", "histories", "algorithms", "view", "render", "lab", "session"]),
+    ("figures", &["view", "render", "lab", "session", "tours", "scenario", "formats"]),
     ("maelstrom", &["sim", "histories"]),
     ("testkit", &["sim", "check", "view", "render", "lab", "session", "search"]),
     ("consensus", FAMILY),
@@ -46,13 +47,11 @@ const ARROWS: [(&str, &[&str]); 35] = [
     (
         "catalog",
         &[
-            "render",
             "lab",
             "session",
             "search",
             "tours",
             "scenario",
-            "formats",
             "view",
             "consensus",
             "time",
@@ -82,6 +81,7 @@ const ARROWS: [(&str, &[&str]); 35] = [
             "tours",
             "scenario",
             "formats",
+            "figures",
             "maelstrom",
             "catalog",
         ],
@@ -89,7 +89,10 @@ const ARROWS: [(&str, &[&str]); 35] = [
     ("player", &["view", "render", "lab", "session", "tours"]),
     (
         "app",
-        &["sandbox", "view", "render", "lab", "session", "player", "search", "tours", "scenario", "formats", "catalog"],
+        &[
+            "sandbox", "view", "render", "lab", "session", "player", "search", "tours", "scenario", "formats",
+            "figures", "catalog",
+        ],
     ),
     ("example", &["sim", "check"]),
     ("xtask", &[]),

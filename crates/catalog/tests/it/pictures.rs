@@ -1,6 +1,6 @@
 //! The stage as a picture that stands alone.
 
-use catalog::still::Still;
+use figures::still::Still;
 use lab::Entry;
 use session::Run;
 use session::picture::*;

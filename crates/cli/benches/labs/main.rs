@@ -2,7 +2,7 @@
 //! the inputs that it saves to the page or to porcupine, so that both sides do the same work.
 
 mod checker;
-mod figures;
+mod drawing;
 mod ledger;
 mod logs;
 #[path = "../../../sim/benches/common/measure.rs"]
@@ -28,7 +28,7 @@ fn main() {
         "wasm" => catalog::catalog().iter().flat_map(|lab| seeks(lab.card.id)).collect(),
         "scrub" => [10_000, 100_000, 1_000_000].into_iter().map(scrub).collect(),
         "checker" => checker::bench(),
-        "figures" => return figures::bench(),
+        "figures" => return drawing::bench(),
         "ledger" => return ledger::bench(),
         "logs" => return logs::bench(),
         "system" => return system::bench(),

@@ -3,8 +3,8 @@
 use std::io::{ErrorKind, Read};
 use std::path::Path;
 
-use catalog::animation;
-use catalog::author::check::{self, Checked, Figure, File, Options};
+use figures::animation;
+use figures::author::check::{self, Checked, Figure, File, Options};
 use lab::input::text;
 
 use crate::diagnostics::STRICT_HELP;
@@ -53,7 +53,7 @@ pub fn run(args: &Args, out: &mut Output) -> Result<u8, Failure> {
 
     let options =
         Options { is_strict: args.strict, allows_skipped: false, is_json: args.json, colors: output::colors() };
-    Ok(out.print(check::check(files, options))?)
+    Ok(out.print(check::check(catalog::catalog(), files, options))?)
 }
 
 /// The scenario in a file. The errors have the words of `packages/netsplit/text.mjs`.

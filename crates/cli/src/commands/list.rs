@@ -1,6 +1,6 @@
 //! `netsplit list`: all labs, or the details of one.
 
-use catalog::author::list::{self, Format};
+use figures::author::list::{self, Format};
 
 use crate::exit::Failure;
 use crate::help;
@@ -34,5 +34,5 @@ pub struct Args {
 
 pub fn run(args: &Args, out: &mut Output) -> Result<u8, Failure> {
     let format = if args.json { Format::Json } else { Format::Text(output::colors()) };
-    Ok(out.print(list::list(args.lab.as_deref(), format))?)
+    Ok(out.print(list::list(catalog::catalog(), catalog::LAB_TEXTS, args.lab.as_deref(), format))?)
 }

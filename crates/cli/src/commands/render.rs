@@ -13,9 +13,9 @@ mod story;
 use std::io::{self, IsTerminal, Write};
 use std::path::Path;
 
-use catalog::animation::{StillSheet, WIDTHS};
-use catalog::still::Still;
 use clap::ValueHint;
+use figures::animation::{StillSheet, WIDTHS};
+use figures::still::Still;
 use formats::export::{FRAMES_MAX, Subject};
 use lab::commands::{TIME_US_MAX, parse_duration};
 use lab::info::LabInfo;

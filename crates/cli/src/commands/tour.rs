@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use catalog::author::outcomes;
+use figures::author::outcomes;
 use lab::input::error::alternatives;
 use tours::{Plan, Tour, TourError, Wait, link, words};
 

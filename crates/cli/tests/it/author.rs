@@ -11,7 +11,9 @@ const ERROR: &str = "raft: Oslo, Paris, Tokyo\ncrash Tokio\n";
 
 /// Exit code, stdout and stderr for a request of the npm package.
 fn forward(request: &Value) -> (i32, String, String) {
-    let answer: Value = serde_json::from_str(&catalog::author::request::answer(request)).unwrap();
+    let answer: Value =
+        serde_json::from_str(&figures::author::request::answer(catalog::catalog(), catalog::LAB_TEXTS, request))
+            .unwrap();
     let text_on = |stream: &str| {
         let texts = answer["texts"].as_array().unwrap().iter().filter(|it| it["stream"] == stream);
         texts.map(|it| it["text"].as_str().unwrap()).collect()

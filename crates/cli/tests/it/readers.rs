@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::Path;
 
-use catalog::animation::{self, Options, Storyboard};
+use figures::animation::{self, Options, Storyboard};
 use percent_encoding::percent_decode_str;
 use serde_json::json;
 use session::link::{INFLATED_MAX, deflate, inflate};

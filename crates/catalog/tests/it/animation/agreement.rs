@@ -1,6 +1,6 @@
 //! An animation shows the shapes that the renderer draws for the same moments.
 
-use catalog::animation::{REFRESH_FRAMES, Storyboard};
+use figures::animation::{REFRESH_FRAMES, Storyboard};
 use render::diagrams::ring::{Input, RingArranger};
 use render::output::animation::{FRAME_MS, headline_row};
 use render::output::svg::{Canvas, Caption, portable_markup};

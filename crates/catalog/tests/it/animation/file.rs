@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use catalog::animation::{self, BYTES_MAX, Options, Storyboard, is_svg, source_of};
-use catalog::still::Still;
+use figures::animation::{self, BYTES_MAX, Options, Storyboard, is_svg, source_of};
+use figures::still::Still;
 use roxmltree::Document;
 use session::Run;
 use view::Theme;

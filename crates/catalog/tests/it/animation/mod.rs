@@ -5,7 +5,7 @@ mod file;
 mod sequence;
 mod smil;
 
-use catalog::animation::{self, Options, Storyboard};
+use figures::animation::{self, Options, Storyboard};
 use roxmltree::{Document, Node};
 use serde_json::Value;
 use tours::Plan;

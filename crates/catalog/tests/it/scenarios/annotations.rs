@@ -1,7 +1,7 @@
 //! Highlights, notes, causal cones and the size of the majority.
 
-use catalog::animation::{self, Options, Storyboard};
-use catalog::still::Still;
+use figures::animation::{self, Options, Storyboard};
+use figures::still::Still;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use render::diagrams::ring::{Input, RingArranger};

@@ -1,7 +1,7 @@
 //! Well-known pictures of elections and clocks, rebuilt with lists, places and panels.
 
-use catalog::animation::StillSheet;
-use catalog::still::Still;
+use figures::animation::StillSheet;
+use figures::still::Still;
 use tours::Plan;
 use view::Theme;
 

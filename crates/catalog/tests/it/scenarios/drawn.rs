@@ -1,6 +1,6 @@
 //! What the steps of a story draw.
 
-use catalog::still::Still;
+use figures::still::Still;
 use render::diagrams::ring::{Input, RingArranger};
 use render::output::audit;
 use render::{Arranger, Viewport};

@@ -1,7 +1,7 @@
 //! `still here`, and stills with several panels.
 
-use catalog::animation::{self, Options, StillSheet, Storyboard};
-use catalog::still::Still;
+use figures::animation::{self, Options, StillSheet, Storyboard};
+use figures::still::Still;
 use roxmltree::{Document, Node};
 use serde_json::Value;
 use tours::Plan;

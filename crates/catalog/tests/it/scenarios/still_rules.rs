@@ -2,8 +2,8 @@
 
 use std::cell::{Cell, RefCell};
 
-use catalog::animation::{self, Options, StillSheet, Storyboard};
-use catalog::still::Still;
+use figures::animation::{self, Options, StillSheet, Storyboard};
+use figures::still::Still;
 use proptest::prelude::*;
 use proptest::sample::Index;
 use roxmltree::Document;

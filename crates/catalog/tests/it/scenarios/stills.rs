@@ -1,6 +1,6 @@
 //! The still picture of a scenario's step, and the author's words in it.
 
-use catalog::still::Still;
+use figures::still::Still;
 use session::Session;
 use tours::Plan;
 use view::Theme;

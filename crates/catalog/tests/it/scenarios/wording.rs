@@ -1,6 +1,6 @@
 //! The set-up line `wording`.
 
-use catalog::animation::{self, Options, Storyboard};
+use figures::animation::{self, Options, Storyboard};
 use proptest::prelude::*;
 use proptest::sample::select;
 use tours::Plan;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use catalog::animation::{self, Options, Source, Storyboard};
+use figures::animation::{self, Options, Source, Storyboard};
 use formats::export::Subject;
 
 use super::{Args, ThemeChoice, check_horizon, compile, picture_of, report_warnings, subject};

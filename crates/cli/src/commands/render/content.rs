@@ -3,7 +3,7 @@
 use std::fmt::{self, Display};
 use std::path::Path;
 
-use catalog::animation::is_svg;
+use figures::animation::is_svg;
 
 use super::stamp::Carrier;
 

@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-use catalog::animation;
+use figures::animation;
 use same_file::Handle;
 
 use super::content::Content;

@@ -1,7 +1,7 @@
 //! Plays the steps of a scenario as a GIF, at the pace of the page and with their captions.
 
-use catalog::animation::{FRAME_MS, Shot, Storyboard, sequence};
-use catalog::still::Still;
+use figures::animation::{FRAME_MS, Shot, Storyboard, sequence};
+use figures::still::Still;
 use formats::export::Subject;
 use render::diagrams::sequence::Diagram;
 use session::Session;

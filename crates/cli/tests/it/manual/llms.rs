@@ -3,7 +3,7 @@
 use std::fmt::{self, Write};
 use std::fs;
 
-use catalog::author::list::{describe_setting, describe_variant, scenario_words};
+use figures::author::list::{describe_setting, describe_variant, scenario_words};
 use lab::info::LabInfo;
 
 use super::markdown::blocks;
@@ -70,7 +70,7 @@ fn write_lab(text: &mut String, lab: &LabInfo) -> fmt::Result {
     }
 
     writeln!(text)?;
-    for (heading, lines) in scenario_words(lab.id).unwrap() {
+    for (heading, lines) in scenario_words(catalog::catalog(), catalog::LAB_TEXTS, lab.id).unwrap() {
         // A line may have commas of its own.
         writeln!(text, "- {heading}: {}", lines.join(" · "))?;
     }

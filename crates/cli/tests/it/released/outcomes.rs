@@ -52,7 +52,7 @@ fn input_in(path: &str) -> Option<Input> {
     if path.starts_with("tours/") || path.ends_with(".netsplit") {
         Some(Input::Story(text))
     } else if path.ends_with(".netsplit.svg") {
-        Some(Input::Story(catalog::animation::source_of(&text).unwrap()))
+        Some(Input::Story(figures::animation::source_of(&text).unwrap()))
     } else if path.starts_with("inputs/run") {
         Some(Input::Run(text))
     } else if path.ends_with(".toml") {

@@ -4,6 +4,7 @@ use lab::InputError;
 use lab::input::text::escape_controls;
 use scenario::{Report, Severity};
 use serde_json::{Map, Value, json};
+use session::Catalog;
 use tours::{Plan, Tour};
 use view::lens::ring::count;
 
@@ -133,7 +134,7 @@ fn describe_still(tour: &Tour) -> Result<Map<String, Value>, InputError> {
 
 /// Checks the figures of some files. The code of their labs must be loaded.
 #[must_use]
-pub fn check(files: Vec<File>, options: Options) -> Printed {
+pub fn check(catalog: &'static Catalog, files: Vec<File>, options: Options) -> Printed {
     let mut printed = Printed::default();
     let mut results = Vec::new();
     let file_count = files.len();
@@ -141,13 +142,13 @@ pub fn check(files: Vec<File>, options: Options) -> Printed {
         for figure in figures {
             let checked = match figure {
                 Figure::Scenario(text) => {
-                    let report = scenario::check(crate::catalog(), &text);
+                    let report = scenario::check(catalog, &text);
                     if !options.is_json {
                         print_outcomes(&name, &text, &report, options.colors, &mut printed);
                     }
                     Checked::of_scenario(&report, 0)
                 }
-                Figure::Fence { line, text } => Checked::of_scenario(&scenario::check(crate::catalog(), &text), line),
+                Figure::Fence { line, text } => Checked::of_scenario(&scenario::check(catalog, &text), line),
                 Figure::Checked(checked) => checked,
             };
             print_problems(&name, &checked, &mut printed);

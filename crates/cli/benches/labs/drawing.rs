@@ -1,6 +1,6 @@
 //! The sizes of animated figures: an election among five servers, and each lab's starter story.
 
-use catalog::animation::{self, Options, Storyboard};
+use figures::animation::{self, Options, Storyboard};
 use scenario::editor::starter;
 use tours::Plan;
 

@@ -8,11 +8,10 @@ use lab::input::error::closest;
 use lab::input::params::{IDENTIFIERS_KEY, ParamInfo};
 use render::layout::reveal::Part;
 use serde_json::Value;
-use session::LabListing;
+use session::{Catalog, LabListing, LabTexts};
 use tours::TourError;
 
 use super::{Colors, Printed, Style};
-use crate::catalog;
 
 /// The exit code for a lab that does not exist.
 const BAD_INPUT: u8 = 2;
@@ -25,18 +24,18 @@ pub enum Format {
 
 /// The lab with this id or alias, or with the shorter name that a scenario's first line may use, such as `raft`.
 #[must_use]
-pub fn find_lab(name: &str) -> Option<&'static LabListing> {
-    let in_scenario = if ["raft", "ring"].contains(&name) { scenario::lab_of(catalog(), name) } else { None };
-    in_scenario.or_else(|| catalog().find(name).ok())
+pub fn find_lab(catalog: &'static Catalog, name: &str) -> Option<&'static LabListing> {
+    let in_scenario = if ["raft", "ring"].contains(&name) { scenario::lab_of(catalog, name) } else { None };
+    in_scenario.or_else(|| catalog.find(name).ok())
 }
 
 /// Suggests the lab that a wrong name may have meant.
 #[must_use]
-pub fn lab_hint(wrong: &str) -> String {
-    let cards = catalog().iter().map(|lab| &lab.card);
+pub fn lab_hint(catalog: &'static Catalog, wrong: &str) -> String {
+    let cards = catalog.iter().map(|lab| &lab.card);
     let names: Vec<&str> = cards.flat_map(|card| card.aliases.iter().copied().chain([card.id])).collect();
     let similar = closest(&wrong.trim().to_lowercase().replace(['_', ' '], "-"), &names);
-    match similar.and_then(|name| catalog().find(name).ok()) {
+    match similar.and_then(|name| catalog.find(name).ok()) {
         Some(lab) => format!("did you mean {}?", lab.card.id),
         None => "netsplit list shows the labs".to_owned(),
     }
@@ -44,13 +43,13 @@ pub fn lab_hint(wrong: &str) -> String {
 
 /// Lists all labs, or describes the one with this name. Its code must be loaded, and for the JSON of all labs theirs.
 #[must_use]
-pub fn list(name: Option<&str>, format: Format) -> Printed {
+pub fn list(catalog: &'static Catalog, texts: LabTexts, name: Option<&str>, format: Format) -> Printed {
     let mut printed = Printed::default();
     match (name, format) {
-        (None, Format::Text(colors)) => print_all(colors, &mut printed),
-        (None, Format::Json) => printed.print(catalog().describe()),
+        (None, Format::Text(colors)) => print_all(catalog, colors, &mut printed),
+        (None, Format::Json) => printed.print(catalog.describe()),
         (Some(name), _) => {
-            if let Err(problem) = print_one(name, format, &mut printed) {
+            if let Err(problem) = print_one(catalog, texts, name, format, &mut printed) {
                 printed.complain(&format!("netsplit: {problem}"));
                 printed.code = BAD_INPUT;
             }
@@ -59,21 +58,27 @@ pub fn list(name: Option<&str>, format: Format) -> Printed {
     printed
 }
 
-fn print_one(name: &str, format: Format, printed: &mut Printed) -> Result<(), String> {
-    let lab = find_lab(name).ok_or_else(|| format!("unknown lab \"{name}\"; {}", lab_hint(name)))?;
+fn print_one(
+    catalog: &'static Catalog,
+    texts: LabTexts,
+    name: &str,
+    format: Format,
+    printed: &mut Printed,
+) -> Result<(), String> {
+    let lab = find_lab(catalog, name).ok_or_else(|| format!("unknown lab \"{name}\"; {}", lab_hint(catalog, name)))?;
     let entry = lab.entry().map_err(|error| error.to_string())?;
     match format {
-        Format::Text(colors) => print_lab(entry, colors, printed),
+        Format::Text(colors) => print_lab(catalog, texts, entry, colors, printed),
         Format::Json => {
-            let index = catalog().iter().position(|listed| listed.card.id == lab.card.id);
-            printed.print(&catalog().describe()[index.expect("the lab is in the catalog")]);
+            let index = catalog.iter().position(|listed| listed.card.id == lab.card.id);
+            printed.print(&catalog.describe()[index.expect("the lab is in the catalog")]);
         }
     }
     Ok(())
 }
 
-fn print_all(colors: Colors, printed: &mut Printed) {
-    let labs = catalog().labs;
+fn print_all(catalog: &'static Catalog, colors: Colors, printed: &mut Printed) {
+    let labs = catalog.labs;
     let width = labs.iter().map(|lab| lab.card.id.len()).max().unwrap_or(0);
     for family in labs.chunk_by(|a, b| a.card.family == b.card.family) {
         printed.print(colors.paint(Style::Bold, family[0].card.family));
@@ -85,14 +90,14 @@ fn print_all(colors: Colors, printed: &mut Printed) {
     printed.print("\nFor the variants, settings, tours and scenario lines of a lab: netsplit list LAB");
 }
 
-fn print_lab(entry: &Entry, colors: Colors, printed: &mut Printed) {
+fn print_lab(catalog: &'static Catalog, texts: LabTexts, entry: &Entry, colors: Colors, printed: &mut Printed) {
     let lab = entry.info;
     let bold = |text| colors.paint(Style::Bold, text);
     printed.print(format!("{}  {}\n{}", colors.paint(Style::Cyan, lab.id), bold(lab.title), lab.listing.summary));
     if !lab.listing.aliases.is_empty() {
         printed.print(format!("Also called {}.", lab.listing.aliases.join(", ")));
     }
-    if let Some(limits) = crate::model_limits(lab.id) {
+    if let Some(limits) = (texts.model_limits)(lab.id) {
         printed.print(format!("\n{} {}", bold("Tolerates:"), limits.tolerates));
         printed.print(format!("{} {}", bold("Left out:"), limits.left_out));
     }
@@ -110,16 +115,16 @@ fn print_lab(entry: &Entry, colors: Colors, printed: &mut Printed) {
     section("Settings (--set), with their defaults", &table(settings, colors));
     section("Aliases that select an algorithm", &table(lab.listing.alias_settings.iter().map(describe_alias), colors));
     section("Operations (--commands)", &table(lab.ops.iter().map(|op| (op.form(), op.title.to_owned())), colors));
-    let tours = catalog().tours_of(lab.id).map(|tour| (tour.id.to_owned(), tour.title.to_owned()));
+    let tours = catalog.tours_of(lab.id).map(|tour| (tour.id.to_owned(), tour.title.to_owned()));
     section("Tours (netsplit tour)", &table(tours, colors));
     section("Metrics (sweep --metric)", &[entry.metrics().join(", ")]);
     let lenses: Vec<&str> = Subject::all(lab).into_iter().map(|(id, _)| id).collect();
     section("Lenses (render --lens)", &[lenses.join(", ")]);
 
     // They come from a run, which a lab of scripts cannot start without the interpreter.
-    match scenario_words(lab.id) {
+    match scenario_words(catalog, texts, lab.id) {
         Ok(words) => {
-            let story = crate::starter_story(lab.id).unwrap_or_default();
+            let story = (texts.starter_story)(lab.id).unwrap_or_default();
             section("Starter story", &story.lines().map(str::to_owned).collect::<Vec<_>>());
             for (kind, lines) in words {
                 section(&format!("{kind} in a scenario"), &lines);
@@ -136,13 +141,17 @@ fn print_lab(entry: &Entry, colors: Colors, printed: &mut Printed) {
 /// # Errors
 ///
 /// Fails if there is no such lab, or it cannot run.
-pub fn scenario_words(lab: &str) -> Result<Vec<(&'static str, Vec<String>)>, TourError> {
-    let reference = scenario::reference(catalog(), lab)?;
+pub fn scenario_words(
+    catalog: &'static Catalog,
+    texts: LabTexts,
+    lab: &str,
+) -> Result<Vec<(&'static str, Vec<String>)>, TourError> {
+    let reference = scenario::reference(catalog, lab)?;
     let mut words: Vec<_> = reference.sections().map(|(heading, lines)| (heading, lines.to_vec())).collect();
 
     // Some parts appear only once a story has made a request.
-    let stories = [Some(lab), crate::starter_story(lab)].into_iter().flatten();
-    let reports: Vec<_> = stories.map(|story| scenario::check(catalog(), story)).collect();
+    let stories = [Some(lab), (texts.starter_story)(lab)].into_iter().flatten();
+    let reports: Vec<_> = stories.map(|story| scenario::check(catalog, story)).collect();
     let parts = Part::ALL.iter().filter(|(_, part)| reports.iter().any(|report| report.parts.contains(part)));
     words.push(("Parts to show or hide", parts.map(|(id, _)| (*id).to_owned()).collect()));
 

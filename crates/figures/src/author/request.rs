@@ -2,12 +2,11 @@
 
 use scenario::Severity;
 use serde_json::{Value, json};
-use session::LabListing;
+use session::{Catalog, LabListing, LabTexts};
 
 use super::check::{self, Checked, Figure, File, Options, Problem};
 use super::list::{self, Format};
 use super::{Colors, Stream};
-use crate::catalog;
 
 fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
@@ -23,24 +22,24 @@ fn line_of(item: &Value) -> u32 {
 
 /// The labs whose code must be loaded before [`answer`]. This needs no compiler.
 #[must_use]
-pub fn labs(request: &Value) -> Vec<&'static LabListing> {
+pub fn labs(catalog: &'static Catalog, request: &Value) -> Vec<&'static LabListing> {
     match (request["command"].as_str(), request["lab"].as_str()) {
-        (Some("list"), Some(name)) => Vec::from_iter(list::find_lab(name)),
-        (Some("list"), None) if request["json"] == true => catalog().iter().collect(),
+        (Some("list"), Some(name)) => Vec::from_iter(list::find_lab(catalog, name)),
+        (Some("list"), None) if request["json"] == true => catalog.iter().collect(),
         _ => {
             let figures = items(&request["files"]).flat_map(|file| items(&file["figures"]));
-            figures.filter_map(|figure| scenario::lab_of(catalog(), figure["scenario"].as_str()?)).collect()
+            figures.filter_map(|figure| scenario::lab_of(catalog, figure["scenario"].as_str()?)).collect()
         }
     }
 }
 
 /// Runs a command, and returns its texts and its exit code.
 #[must_use]
-pub fn answer(request: &Value) -> String {
+pub fn answer(catalog: &'static Catalog, texts: LabTexts, request: &Value) -> String {
     let colors = Colors::on_if(request["colors"] == true);
     let is_json = request["json"] == true;
     let printed = if request["command"] == "list" {
-        list::list(request["lab"].as_str(), if is_json { Format::Json } else { Format::Text(colors) })
+        list::list(catalog, texts, request["lab"].as_str(), if is_json { Format::Json } else { Format::Text(colors) })
     } else {
         let read_file = |file: &Value| File {
             name: text_of(&file["name"]),
@@ -52,7 +51,7 @@ pub fn answer(request: &Value) -> String {
             is_json,
             colors,
         };
-        check::check(items(&request["files"]).map(read_file).collect(), options)
+        check::check(catalog, items(&request["files"]).map(read_file).collect(), options)
     };
 
     let mut texts = Vec::new();
