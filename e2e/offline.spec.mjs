@@ -13,6 +13,7 @@ import { use } from "./controls.mjs";
 import { test as base, expect, expectAccessible, settled } from "./fixtures.mjs";
 import { systems } from "./systems.mjs";
 import { runThrough, toolbar } from "./talk.mjs";
+import { HAS_FINAL_SIZES } from "./sizes.mjs";
 
 const TYPES = { html: "text/html", js: "text/javascript", css: "text/css", wasm: "application/wasm", svg: "image/svg+xml" };
 const LAB = "?lab=raft-election&paused=1";
@@ -129,7 +130,7 @@ for (const [name, address] of [["the home page", ""], ["a lab", "?lab=raft-elect
     expect(downloaded.filter((file) => !used.includes(file)), "files that the page has not used").toEqual([]);
     const bytes = site.asked.reduce((sum, file) => sum + gzipSync(site.read(file)).length, 0);
     test.info().annotations.push({ type: "gzip bytes", description: String(bytes) });
-    expect(bytes).toBeLessThanOrEqual(1_600_000);
+    if (HAS_FINAL_SIZES) expect(bytes).toBeLessThanOrEqual(1_600_000);
 
     await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache");
     site.stop();

@@ -5,6 +5,9 @@ import { brotliCompressSync } from "node:zlib";
 
 const dist = (name) => new URL(`../dist/${name}`, import.meta.url);
 
+/** Whether the size limits apply. They do not in `.ci/run`, which builds the page without link-time optimization. */
+export const HAS_FINAL_SIZES = process.env.CARGO_PROFILE_PAGE_LTO === undefined;
+
 /** The files of the newest build, and those whose names never change. */
 export function builtFiles() {
   const [, newest] = existsSync(dist("builds.txt")) ? readFileSync(dist("builds.txt"), "utf8").split("\nbuild\n") : [];

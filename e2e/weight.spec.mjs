@@ -2,7 +2,7 @@
 import { use } from "./controls.mjs";
 import { expect, open, settled, test } from "./fixtures.mjs";
 import { PER_LAB, selectedLabs } from "./selection.mjs";
-import { builtFile, builtFiles, weight } from "./sizes.mjs";
+import { builtFile, builtFiles, HAS_FINAL_SIZES, weight } from "./sizes.mjs";
 
 /** Alarms for accidents such as a lab linked into the player, in bytes after brotli. Raise one if honest work crosses it. */
 const LIMITS = { home: 1_325_000, lab: 1_525_000, labWithEditor: 2_300_000, fence: 2_000_000 };
@@ -45,10 +45,15 @@ async function plays(page) {
 }
 
 function expectWithinBudget(screen, files) {
+  expect.soft(files.map(stemOf), screen).not.toContain("scenarios");
+  expectAtMost(limitOf(screen), screen, files);
+}
+
+function expectAtMost(limit, screen, files) {
+  if (!HAS_FINAL_SIZES) return;
   const bytes = files.reduce((sum, file) => sum + weight(file), 0);
   console.log(`${screen}: ${Math.round(bytes / 1000)} KB in ${files.length} requests`);
-  expect.soft(files.map(stemOf), screen).not.toContain("scenarios");
-  expect.soft(bytes, `${screen}: ${files.map(stemOf).join(" ")}`).toBeLessThanOrEqual(limitOf(screen));
+  expect.soft(bytes, `${screen}: ${files.map(stemOf).join(" ")}`).toBeLessThanOrEqual(limit);
 }
 
 test("the first screen of the home page keeps to its budget", async ({ page }) => {
@@ -105,14 +110,13 @@ test("a fence fetches only what it plays", async ({ page, context }) => {
     context.off("request", note);
 
     const files = [...asked].filter((file) => file !== "post.html" && !file.includes("icon"));
-    return { chunks: files.map(stemOf), bytes: files.reduce((sum, file) => sum + weight(file), 0) };
+    return { chunks: files.map(stemOf), files };
   };
 
   const raft = await chunksOf("raft: A, B, C\nelect A\ncrash A");
-  console.log(`a Raft fence, drawn and live: ${Math.round(raft.bytes / 1000)} KB`);
   expect(raft.chunks).toEqual(expect.arrayContaining(["still", "scenarios"]));
   expect(raft.chunks.filter((chunk) => ["tools", "workbench", "diagram"].includes(chunk))).toEqual([]);
-  expect(raft.bytes).toBeLessThanOrEqual(LIMITS.fence);
+  expectAtMost(LIMITS.fence, "a Raft fence, drawn and live", raft.files);
 
   expect((await chunksOf("clocks: P1, P2\nP1 -> P2: m1")).chunks).toContain("diagram");
 });

@@ -49,6 +49,8 @@ jobs:
           echo "NETSPLIT_REPOSITORY_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" >> "$GITHUB_ENV"
       - uses: ./.github/actions/setup
       - run: cargo xtask build
+      # `.ci/run` leaves out link-time optimization, and so the size limits.
+      - run: cargo xtask test full sizes
       - run: cp LICENSE-MIT LICENSE-APACHE assets/fonts/LICENSE-OFL.txt dist/
       - name: Download the releases
         env:

@@ -47,6 +47,14 @@ const INPUTS: &[&str] = &[
 /// Variables of the environment that end up in the page.
 pub const SETTINGS: [&str; 3] = ["NETSPLIT_SITE_URL", "NETSPLIT_REPOSITORY_URL", "NETSPLIT_ISSUES_URL"];
 
+/// Cargo's variable that overrides the published page's link-time optimization. `.ci/run` turns that off.
+const LTO_SETTING: &str = "CARGO_PROFILE_PAGE_LTO";
+
+/// Whether the published page is built as it is released, so that its size limits apply. `e2e/sizes.mjs` has the same rule.
+pub fn has_final_sizes() -> bool {
+    std::env::var_os(LTO_SETTING).is_none()
+}
+
 /// The kind of page to build.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum BuildProfile {
@@ -137,7 +145,7 @@ fn inputs_hash_in(root: &Path) -> Result<String, String> {
     for input in INPUTS {
         hash = hash.field(input.as_bytes()).tree_except(&root.join(input), is_markdown)?;
     }
-    for setting in SETTINGS.into_iter().chain(["CARGO_PROFILE_DRAFT_STRIP"]) {
+    for setting in SETTINGS.into_iter().chain(["CARGO_PROFILE_DRAFT_STRIP", LTO_SETTING]) {
         hash = hash.field(std::env::var(setting).unwrap_or_default().as_bytes());
     }
     Ok(hash.hex())

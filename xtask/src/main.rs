@@ -40,9 +40,9 @@ cargo xtask COMMAND
                              tours, and the core browser journeys; the flag allows apt-get
        --published           the same on the published page instead of a draft, which saves a build if `ci` or `full` follows
        ci [--list]           lints and the published page, then a selection of the other parts, those that changed first
-       ci --minutes N        the same, but no selected part starts after N minutes
+       ci --minutes N        the same, but after N minutes only the parts for changed code start
        full [--list]         all parts that plain `test` leaves out; resumes after the parts that passed on these sources
-       full PART…            only these parts: lints, catalog, published, plain, or any feature, family or lab; `full` may be omitted
+       full PART…            only these parts: lints, catalog, published, sizes, plain, or any feature, family or lab; `full` may be omitted
        lab ID [--update]     one lab's own tests, and its share of the common ones with fewer seeds
        fast                  rustfmt, clippy and the short native tests; needs no browser
        sim                   all native tests of the simulator and the labs

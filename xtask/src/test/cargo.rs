@@ -1,10 +1,7 @@
 //! The `cargo test` commands of the native suites.
 //!
-//! | Symptom | What to check |
-//! | --- | --- |
-//! | A slow binary in `family tests` | Most families are compiled without optimization, which saves more than it costs. Add the family to `OPTIMIZED_FOR_UNIT_TESTS` once its tests take half a minute. |
-//! | A long build before `lab sweeps` | For more than one lab, all families are compiled a second time, with optimization. Later selections share that build. |
-//! | A dependency is compiled twice | A `--package` selection gives it other features than the workspace does. A test in this file names it, for Linux, Apple silicon and Windows, from any host. |
+//! They all use one profile, so each crate is compiled once. If a dependency is compiled twice, a `--package` selection gives it
+//! other features than the workspace does. A test in this file names it, for Linux, Apple silicon and Windows, from any host.
 
 use std::process::Command;
 
@@ -12,10 +9,6 @@ use crate::{proc, systems};
 
 /// All crates but the page's own, which is tested in a browser.
 pub const NATIVE: [&str; 3] = ["--workspace", "--exclude", "netsplit-app"];
-
-/// Families that `Cargo.toml` leaves unoptimized, but whose unit tests run exhaustive searches or long simulations. Optimizing a
-/// family takes about 25 s more, so it belongs here once its unoptimized tests take half a minute.
-const OPTIMIZED_FOR_UNIT_TESTS: [&str; 4] = ["custom", "replication", "traffic", "transactions"];
 
 fn package(name: impl AsRef<str>) -> String {
     format!("netsplit-{}", name.as_ref())
@@ -52,13 +45,8 @@ pub fn crates(names: &[impl AsRef<str>], args: &[&str]) -> Command {
 /// The unit tests of these families.
 pub fn families(names: &[impl AsRef<str>], args: &[&str]) -> Command {
     let mut cargo = crates(names, &["--lib"]);
-    cargo.args(OPTIMIZED_FOR_UNIT_TESTS.map(optimize)).args(args);
+    cargo.args(args);
     cargo
-}
-
-/// The flag that optimizes a crate which `Cargo.toml` leaves unoptimized.
-pub fn optimize(name: impl AsRef<str>) -> String {
-    format!("--config=profile.dev.package.{}.opt-level=1", package(name))
 }
 
 /// The catalog's integration tests.
@@ -72,13 +60,9 @@ pub fn catalog(args: &[&str]) -> Command {
 pub struct EditedFamily<'a>(pub &'a str);
 
 impl EditedFamily<'_> {
-    /// Builds both kinds of tests. With the same profile, one command compiles them side by side.
-    pub fn builds(&self) -> Vec<Command> {
-        if OPTIMIZED_FOR_UNIT_TESTS.contains(&self.0) {
-            vec![self.unit_tests(&["--no-run"]), self.catalog_tests(&["--no-run"])]
-        } else {
-            vec![self.catalog_tests(&["--no-run", "--lib", "--package", &package(self.0)])]
-        }
+    /// Builds both kinds of tests, side by side.
+    pub fn build(&self) -> Command {
+        self.catalog_tests(&["--no-run", "--lib", "--package", &package(self.0)])
     }
 
     pub fn unit_tests(&self, args: &[&str]) -> Command {

@@ -1,11 +1,11 @@
-//! `cargo xtask test ci`: runs the required parts, and then a selection for the changes since a base commit, while time remains.
+//! `cargo xtask test ci`: runs the parts for the code that has changed since a base commit, and others while time remains.
 //!
-//! After `lints` and `published`, it runs these parts in order:
+//! It always runs `lints`, `published` and `sizes`, and the lab and the two features with the most changed lines. These follow
+//! if there is time:
 //!
-//! 1. The lab and the two features with the most changed lines.
-//! 2. `catalog`.
-//! 3. One lab and one feature from a rotation that advances with each commit.
-//! 4. `plain`.
+//! 1. `catalog`.
+//! 2. One lab and one feature from a rotation that advances with each commit.
+//! 3. `plain`.
 //!
 //! A file belongs to its lab, or else to its whole family, and to the features that list the longest prefix of its
 //! path.
@@ -18,23 +18,43 @@ use super::report::Report;
 use super::selection;
 use crate::{files, git, paths, systems};
 
-/// The parts that run however long they take.
-const REQUIRED: [&str; 2] = ["lints", "published"];
+/// The parts that run for every commit.
+const FIXED: [&str; 3] = ["lints", "published", "sizes"];
 
-/// No selected part starts after `limit`.
+/// The parts that CI adds to the fixed ones.
+pub struct SelectedParts {
+    /// The parts whose code has changed most. They run however long they take.
+    changed: Vec<String>,
+    /// The parts that run while there is time, the most important first.
+    optional: Vec<String>,
+    /// The other parts whose code has changed.
+    over_cap: Vec<String>,
+}
+
+/// No optional part starts after `limit`.
 pub fn run(report: &mut Report, limit: Duration) -> Result<(), String> {
     let started = Instant::now();
     let selected = select()?;
     let (head, is_committed) = (git::merge_base("HEAD")?, git::changes_since("HEAD")?.is_empty());
-    Plan::of_parts(&REQUIRED)?.run(report)?;
-    let left_out = run_within(&selected, limit, || started.elapsed(), |part| Plan::of_parts(&[part])?.run(report))?;
-    if !left_out.is_empty() {
-        report.not_run("selection", &format!("out of time, so run: cargo xtask test full {}", left_out.join(" ")));
+    Plan::of_parts(&FIXED)?.run(report)?;
+    if !selected.changed.is_empty() {
+        println!("\n==== {}", selected.changed.join(" "));
+        Plan::of_parts(&selected.changed)?.run(report)?;
+    }
+    let late =
+        run_within(&selected.optional, limit, || started.elapsed(), |part| Plan::of_parts(&[part])?.run(report))?;
+
+    // The report is the end of the log, which is often all that CI keeps.
+    for (name, reason, parts) in
+        [("changed code", "over the cap", &selected.over_cap[..]), ("selection", "out of time", late)]
+    {
+        if !parts.is_empty() {
+            report.not_run(name, &format!("{reason}, so run: cargo xtask test full {}", parts.join(" ")));
+        }
     }
     if report.failed() == 0 && is_committed {
         files::write(&passed_commits()?.join(head), b"")?;
     }
-    // CI often keeps only the end of a log.
     print_repeat_command(&selected);
     Ok(())
 }
@@ -62,8 +82,8 @@ pub fn limit(minutes: &str) -> Result<Duration, String> {
     Ok(Duration::from_mins(whole.into()))
 }
 
-/// Prints the selection, and returns its parts, the most important first.
-pub fn select() -> Result<Vec<String>, String> {
+/// Prints the selection, and returns it.
+pub fn select() -> Result<SelectedParts, String> {
     let history = git::history()?;
     let (base, reason) = base_commit(&history)?;
     let mut changes = git::changes_since(&base)?;
@@ -73,13 +93,18 @@ pub fn select() -> Result<Vec<String>, String> {
     let features = selection::features(&changes, history.len());
     println!("labs\n{labs}\nfeatures\n{features}");
     let [catalog, plain] = ["catalog", "plain"].map(|part| vec![part.to_owned()]);
-    let parts = [labs.changed, features.changed, catalog, labs.rotation, features.rotation, plain].concat();
+    let parts = SelectedParts {
+        changed: [labs.changed, features.changed].concat(),
+        optional: [catalog, labs.rotation, features.rotation, plain].concat(),
+        over_cap: [labs.over_cap, features.over_cap].concat(),
+    };
     print_repeat_command(&parts);
     Ok(parts)
 }
 
-fn print_repeat_command(selected: &[String]) {
-    println!("repeat this selection with: cargo xtask test full {} {}", REQUIRED.join(" "), selected.join(" "));
+fn print_repeat_command(selected: &SelectedParts) {
+    let parts = [&FIXED.map(String::from)[..], &selected.changed, &selected.optional].concat();
+    println!("repeat this selection with: cargo xtask test full {}", parts.join(" "));
 }
 
 /// The folder with an empty file for each commit that has passed on this machine.

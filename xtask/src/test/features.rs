@@ -327,8 +327,8 @@ pub const FEATURES: &[Feature] = &[
             "packages/embed/still",
             "packages/netsplit/",
             "src/jobs/still",
-            "crates/catalog/src/still",
-            "crates/catalog/src/animation/",
+            "crates/figures/src/still",
+            "crates/figures/src/animation/",
             "crates/render/src/output/animation/",
         ],
     },
@@ -470,7 +470,13 @@ mod tests {
 
     #[test]
     fn every_spec_runs_in_exactly_one_place() {
-        let listed = FEATURES.iter().flat_map(Feature::specs).copied().chain(page::CORE).chain(page::PUBLISHED);
+        let listed = FEATURES
+            .iter()
+            .flat_map(Feature::specs)
+            .copied()
+            .chain(page::CORE)
+            .chain(page::PUBLISHED)
+            .chain(page::SIZES);
         let mut listed: Vec<_> = listed.map(|spec| paths::root().join(page::spec_file(spec))).collect();
         for file in files::below(&paths::root().join("e2e")).unwrap() {
             if files::name(&file).ends_with(".spec.mjs") {

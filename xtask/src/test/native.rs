@@ -121,9 +121,7 @@ pub fn short_tests(report: &mut Report) {
 
 /// The unit tests of Raft, the hash ring and the three clock labs.
 pub fn core_lab_tests(report: &mut Report) {
-    // Optimizing the tests of the whole consensus family takes longer than it saves in Raft's.
-    let unoptimized = "--config=profile.dev.package.netsplit-consensus.opt-level=0";
-    let mut tests = cargo::families(&CORE_FAMILIES, &[unoptimized, "--"]);
+    let mut tests = cargo::families(&CORE_FAMILIES, &["--"]);
     tests.args(CORE_TESTS);
     report.suite("core labs", Ok(tests), count_cargo);
 }
@@ -149,17 +147,13 @@ pub fn slow_lab_tests(report: &mut Report, labs: &[System]) {
     families.dedup();
     report.suite("family tests", Ok(cargo::families(&families, &[])), count_cargo);
     report.step("family docs", cargo::crates(&families, &["--doc"]));
-    report.suite("lab sweeps", lab_sweeps(labs), count_cargo);
+    report.suite("lab sweeps", Ok(lab_sweeps(labs)), count_cargo);
 }
 
-fn lab_sweeps(labs: &[System]) -> Result<Command, String> {
+fn lab_sweeps(labs: &[System]) -> Command {
     let mut sweeps = cargo::catalog(&["--test", "soak"]);
-    // Optimized labs sweep five times as fast. All families are optimized, so that every selection shares one build.
-    if labs.len() > 1 {
-        sweeps.args(systems::families(&systems::home())?.iter().map(cargo::optimize));
-    }
     sweeps.arg("--").args(SLOW_PER_LAB).env("NETSPLIT_LAB", systems::id_list(labs));
-    Ok(sweeps)
+    sweeps
 }
 
 /// Builds the command line alone, for the suites that compare against it.
@@ -205,8 +199,7 @@ pub fn lab(report: &mut Report, id: &str, expectations: Expectations) -> Result<
     let family = system.family_name();
     let edited = EditedFamily(&family);
     sandbox::build()?;
-    let mut builds = edited.builds().into_iter();
-    if !report.act("build", || builds.try_for_each(|build| proc::show(build, "compiling the tests"))) {
+    if !report.act("build", || proc::show(edited.build(), "compiling the tests")) {
         return Ok(());
     }
     let mut own = edited.unit_tests(&["--"]);

@@ -14,8 +14,11 @@ use crate::{browser, parity, paths, proc};
 /// the starter page.
 pub const CORE: [&str; 3] = ["smoke", "election", "timeline"];
 
-/// The specs of the part `published`: the released interface, and the size limits of the home page and the heaviest labs.
-pub const PUBLISHED: [&str; 2] = ["released", "weight"];
+/// The specs of the part `published`: the released interface.
+pub const PUBLISHED: [&str; 1] = ["released"];
+
+/// The specs of the part `sizes`: the chunks and the size limits of the home page and the heaviest labs.
+pub const SIZES: [&str; 1] = ["weight"];
 
 /// The Playwright tag of per-lab tests; see `e2e/selection.mjs`.
 const PER_LAB: &str = "@lab";

@@ -1,4 +1,4 @@
-//! Runs any set of the slow suites. A part is `lints`, `catalog`, `published`, `plain`, a feature, a family or a lab.
+//! Runs any set of the slow suites. A part is `lints`, `catalog`, `published`, `sizes`, `plain`, a feature, a family or a lab.
 
 use super::features::{FEATURES, Feature, Suite};
 use super::report::Report;
@@ -8,7 +8,7 @@ use crate::systems::{self, System};
 use crate::{sandbox, setup};
 
 /// The parts that belong to no lab or feature.
-const GENERAL_PARTS: [&str; 4] = ["lints", "catalog", "published", "plain"];
+const GENERAL_PARTS: [&str; 5] = ["lints", "catalog", "published", "sizes", "plain"];
 
 /// The parts that together cover all slow suites once. The families come first, because CI runs each of their labs least often.
 pub fn all_parts() -> Result<Vec<String>, String> {
@@ -21,6 +21,7 @@ pub struct Plan {
     lints: bool,
     catalog: bool,
     published: bool,
+    sizes: bool,
     plain: bool,
     labs: Vec<System>,
     features: Vec<&'static Feature>,
@@ -40,15 +41,17 @@ impl Plan {
         let has = |name: &str| parts.iter().any(|part| part.as_ref() == name);
         labs.retain(|lab| has(&lab.id) || has(&lab.family_name()));
         let features = FEATURES.iter().filter(|feature| has(feature.name)).collect();
-        let [lints, catalog, published, plain] = GENERAL_PARTS.map(has);
-        Ok(Self { lints, catalog, published, plain, labs, features })
+        let [lints, catalog, published, sizes, plain] = GENERAL_PARTS.map(has);
+        Ok(Self { lints, catalog, published, sizes, plain, labs, features })
     }
 
     pub fn run(&self, report: &mut Report) -> Result<(), String> {
         setup::check_tools()?;
         sandbox::build()?;
-        let needs_page =
-            self.published || !self.labs.is_empty() || self.features.iter().any(|feature| feature.needs_page());
+        let needs_page = self.published
+            || self.sizes
+            || !self.labs.is_empty()
+            || self.features.iter().any(|feature| feature.needs_page());
         let page_is_ready =
             needs_page && report.act("page build", || build::page(BuildProfile::Publish)) && native::cli(report);
         // Browser tests often wait, and clippy's last crates use one core.
@@ -97,6 +100,15 @@ impl Plan {
             page::parity_without_seeking(report);
             specs.extend(page::PUBLISHED);
         }
+        if self.sizes {
+            specs.extend(page::SIZES);
+            if !build::has_final_sizes() {
+                report.not_run(
+                    "size limits",
+                    "the page has no link-time optimization, so run: cargo xtask test full sizes",
+                );
+            }
+        }
         if !specs.is_empty() {
             page::feature_journeys(report, &specs);
         }
@@ -120,14 +132,14 @@ mod tests {
     #[test]
     fn all_parts_cover_every_lab_and_feature() {
         let plan = Plan::of_parts(&all_parts().unwrap()).unwrap();
-        assert!(plan.lints && plan.catalog && plan.published && plan.plain);
+        assert!(plan.lints && plan.catalog && plan.published && plan.sizes && plan.plain);
         assert_eq!((plan.labs.len(), plan.features.len()), (systems::all().unwrap().len(), FEATURES.len()));
     }
 
     #[test]
     fn a_part_selects_nothing_else() {
         let plan = Plan::of_parts(&["paxos", "embed", "custom"]).unwrap();
-        assert!(!plan.lints && !plan.catalog && !plan.published && !plan.plain);
+        assert!(!plan.lints && !plan.catalog && !plan.published && !plan.sizes && !plan.plain);
         assert_eq!(systems::id_list(&plan.labs), "paxos,own-node,own-system");
         assert!(plan.features.iter().map(|feature| feature.name).eq(["embed"]));
         assert!(Plan::of_parts(&["paxo"]).is_err_and(|error| error.contains("no part `paxo`")));
