@@ -285,7 +285,13 @@ impl Session {
     /// Executes the next step. Returns false if no events are left.
     pub fn step(&mut self) -> bool {
         let stepped = self.core.step_until(TIME_US_MAX);
-        self.sync_spans();
+        // Verdicts come with their texts, which take longer than the step. Right after a step, the checks know of any violation.
+        if self.core.violated() || self.core.service().is_some_and(|service| service.is_violated()) {
+            self.sync_spans();
+        } else if !self.core.position().would_fork {
+            debug_assert!(self.core.verdicts().iter().all(|verdict| verdict.status != check::Status::Violated));
+            self.core.spans().arrive(Vec::new());
+        }
         stepped
     }
 

@@ -24,6 +24,7 @@ mod result_time;
 mod rings;
 mod rules;
 mod status;
+mod transcript;
 mod twin;
 
 use lab::Entry;

@@ -42,10 +42,15 @@ impl Moves {
 
     /// The common kinds, the lab's operations, and the settings on its stage.
     pub fn kinds(page: &Page) -> Vec<&'static str> {
+        [COMMON_KINDS.to_vec(), Self::own_kinds(page)].concat()
+    }
+
+    /// The lab's operations, and the settings on its stage.
+    pub fn own_kinds(page: &Page) -> Vec<&'static str> {
         let info = page.session().run_as_opened().entry.info;
         let controls = page.stage().scene.iter().flat_map(|scene| &scene.controls);
         let settings = controls.filter_map(|control| info.schema().live_param(control.key).ok()).map(|param| param.key);
-        COMMON_KINDS.into_iter().chain(info.ops.iter().map(|op| op.id)).chain(settings).collect()
+        info.ops.iter().map(|op| op.id).chain(settings).collect()
     }
 
     /// Makes a move of any kind, and returns it as text.
