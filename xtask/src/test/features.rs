@@ -415,7 +415,14 @@ pub const FEATURES: &[Feature] = &[
     Feature {
         name: "engine",
         suite: Suite::Native(native::slow_engine_tests),
-        sources: &["crates/sim/", "crates/check/", "crates/algorithms/", "crates/search/", "crates/session/src/"],
+        sources: &[
+            "crates/sim/",
+            "crates/check/",
+            "crates/algorithms/",
+            "crates/lab/src/runtime/",
+            "crates/search/",
+            "crates/session/src/",
+        ],
     },
     Feature {
         name: "recipes",

@@ -118,7 +118,9 @@ fn screen(page: &Page) -> String {
     }
 
     let diagram = page.run().layout().and_then(|layout| layout.custom.as_ref());
-    let parts = stage.scene.iter().flat_map(Scene::spoken).chain(diagram.map(|it| it.description.clone()));
+    // The page does not draw the callout, and the meters are listed above.
+    let drawn = stage.scene.as_ref().map(|scene| Scene { callout: None, headlines: Vec::new(), ..Scene::clone(scene) });
+    let parts = drawn.iter().flat_map(Scene::spoken).chain(diagram.map(|it| it.description.clone()));
     lines.extend(parts.map(|part| format!("Picture: {part}")));
     lines.iter().map(|line| format!("- {line}\n")).collect()
 }
