@@ -21,7 +21,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::thread;
 
-use crate::build::BuildProfile;
+use crate::build::{self, BuildProfile};
 use crate::hash::Fnv;
 use crate::setup::binder::{self, Steps};
 use crate::{files, paths, proc, sandbox, setup, stopwatch, symbols, systems};
@@ -204,7 +204,8 @@ fn check(bound: &Path) -> Result<(), String> {
     let mut wrong = Vec::new();
     for file in files::below(bound)? {
         let (name, content) = (files::name(&file), files::read(&file)?);
-        if name.ends_with(".wasm") {
+        // Without link-time optimization, many small functions stay apart from their callers, and are folded across families.
+        if name.ends_with(".wasm") && build::has_final_sizes() {
             let chunk = name.strip_prefix("split_").and_then(|rest| rest.strip_suffix(".wasm"));
             wrong.extend(symbols::misplaced(&content, &families, chunk));
         }
@@ -611,7 +612,7 @@ fn shrink(folder: &Path) -> Result<(), String> {
         let work = |(_, files): (usize, Vec<&PathBuf>)| {
             println!("build: shrinking {} files", files.len() / 2);
             let mut node = proc::command("node");
-            node.arg(SHRINKER).args(files);
+            node.arg(SHRINKER).args((!build::has_final_sizes()).then_some("--strip-only")).args(files);
             scope.spawn(|| proc::show(node, "shrinking the wasm"))
         };
         let busy = shares.into_iter().filter(|(_, files)| !files.is_empty());

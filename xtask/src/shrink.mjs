@@ -1,5 +1,5 @@
 // Shrinks wasm with binaryen: takes pairs of files, one to read and one to write. One process for many files, because loading
-// and warming up takes longer than most of them.
+// and warming up takes longer than most of them. With --strip-only as the first argument, it only removes the names.
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import binaryen from "binaryen";
 import { namedInOrder, stripped } from "./order.mjs";
@@ -27,9 +27,15 @@ const read = (wasm) => {
   return module;
 };
 
-const files = process.argv.slice(2);
+const isStripOnly = process.argv[2] === "--strip-only";
+const files = process.argv.slice(isStripOnly ? 3 : 2);
 for (let place = 0; place < files.length; place += 2) {
   const [from, to] = files.slice(place, place + 2);
+  if (isStripOnly) {
+    writeFileSync(`${to}.part`, stripped(readFileSync(from)));
+    renameSync(`${to}.part`, to);
+    continue;
+  }
   const module = read(stripped(readFileSync(from)));
   module.optimize();
   const ordered = read(namedInOrder(module.emitBinary(), module.getNumFunctions()));
