@@ -5,7 +5,7 @@ import { PER_LAB, selectedLabs } from "./selection.mjs";
 import { builtFile, builtFiles, HAS_FINAL_SIZES, weight } from "./sizes.mjs";
 
 /** Alarms for accidents such as a lab linked into the player, in bytes after brotli. Raise one if honest work crosses it. */
-const LIMITS = { home: 1_325_000, lab: 1_525_000, labWithEditor: 2_300_000, fence: 2_000_000 };
+const LIMITS = { home: 1_275_000, lab: 1_475_000, labWithEditor: 2_250_000, fence: 2_000_000 };
 const WITH_EDITOR = ["own-node", "own-system"];
 /** The labs closest to their limits. They are measured whichever labs are selected, because shared code pushes them over first. */
 const HEAVIEST = ["vector-clocks", ...WITH_EDITOR];

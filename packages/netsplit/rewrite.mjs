@@ -23,10 +23,11 @@ export const shortHash = (content) => sha256(content, "hex").slice(0, 16);
 export const integrity = (content) => `sha256-${sha256(content, "base64")}`;
 
 /**
- * The hash by which the service worker checks a file: the first 132 bits of its SHA-256. Every visitor downloads one for each file.
+ * The hash by which the service worker checks a file: the first 66 bits of its SHA-256. It only has to reveal a damaged file or one
+ * of another build, and every visitor downloads one for each file.
  * @param {Buffer | string} content
  */
-export const offlineHash = (content) => sha256(content, "base64").slice(0, 22);
+export const offlineHash = (content) => sha256(content, "base64").slice(0, 11);
 
 /**
  * Like `String.replace`, but literal, and an error when there is nothing to replace.
