@@ -252,7 +252,7 @@ fn a_new_policy_is_shown_beside_the_previous_one() {
     let switch = opening().at_ms(21_000, cmd::set_text("policy", "p2c"));
     let headlines = scene(&switch.session_at_ms(30_000)).headlines;
     assert_eq!(headlines[1].label, "With the previous policy");
-    let before_us = *scene(&switch.session_at_ms(20_999)).headlines[0].history.last().unwrap();
+    let before_us = *scene(&opening().session_at_ms(21_000)).headlines[0].history.last().unwrap();
     assert!(*headlines[0].history.last().unwrap() < before_us);
     assert_eq!((&headlines[1].value, headlines[1].figure()), (&lab::prelude::duration(before_us), None));
 }
